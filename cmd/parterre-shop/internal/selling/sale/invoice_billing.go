@@ -54,22 +54,9 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		b.isPaid = !isInDoubt
 	}
 
-	// Work out the due day. An invoice begins a wait (isNew) if it is no credit note, and the purchase is just being
-	// sold or waits for nothing yet. A wait that is under way keeps its day, unless its event has moved.
-	isNew := b.invoice != nil && !b.invoice.IsCredit() && (p.SoldAt == 0 || p.PayUntil == 0)
-	if p.Payment == ByInvoice && l.outstanding > 0 && (isNew || p.PayUntil > 0) {
-		begins, err := s.begins(ctx, p)
-		if err != nil {
+	if p.Payment == ByInvoice && l.outstanding > 0 {
+		if err := s.planDueDay(ctx, p, &b); err != nil {
 			return b, err
-		}
-		b.dueFor = startOf(begins)
-		if isNew {
-			b.payUntil = dueDay(s.local(jobs.Now()), begins).UnixMilli()
-		} else {
-			if b.payUntil, err = s.followEvent(ctx, p, begins); err != nil {
-				return b, err
-			}
-			b.isMoved = b.payUntil != p.PayUntil
 		}
 	}
 
@@ -82,6 +69,33 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 		b.invoice.PayUntil = b.payUntil
 	}
 	return b, nil
+}
+
+// planDueDay sets in b when the transfer for an unpaid purchase is due. A new invoice begins a wait if the purchase is
+// just being sold, or waits for nothing yet. A wait that is under way keeps its day, unless its event has moved.
+func (s *Sale) planDueDay(ctx context.Context, p *Purchase, b *billingUpdate) error {
+	hasNewCharge := b.invoice != nil && !b.invoice.IsCredit()
+	beginsWait := hasNewCharge && (p.SoldAt == 0 || p.PayUntil == 0)
+	isWaiting := p.PayUntil > 0
+	if !beginsWait && !isWaiting {
+		return nil
+	}
+
+	start, err := s.earliestStart(ctx, p)
+	if err != nil {
+		return err
+	}
+	b.dueFor = startOf(start)
+	if beginsWait {
+		b.payUntil = dueDay(s.local(jobs.Now()), start).UnixMilli()
+		return nil
+	}
+
+	if b.payUntil, err = s.presentDueDay(ctx, p, start); err != nil {
+		return err
+	}
+	b.isMoved = b.payUntil != p.PayUntil
+	return nil
 }
 
 // bill takes next, which is how settling would end, and returns it with the changes of b. They are written in one
@@ -132,65 +146,80 @@ func (s *Sale) untilNextLook(payUntil int64) time.Duration {
 	return max(time.Second, time.Until(lapsesAt(due)))
 }
 
-// owed is the step Owed. It reminds a buyer of an invoice, and later ends the wait. The places are cancelled then,
-// unless staff have to decide: a part was paid, a bank statement has a payment that may be this one, the buyer has the
-// codes, the event has begun, or a recovery has restored the invoice.
+// owed is the step Owed. It reminds a buyer of an invoice, and later ends the wait.
 func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
-	begins, err := s.begins(ctx, p)
+	start, err := s.earliestStart(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if startOf(begins) != p.dueFor { // the event has moved, so settling must first move the due day
+	if startOf(start) != p.dueFor { // the event has moved, so settling must first move the due day
 		return jobs.Next{Step: Settle}, nil
 	}
 
-	// While the wait lasts, the step only sends the reminder and repeats itself later. repeatIfStale leads to settling
-	// instead if an order has changed meanwhile.
-	due := s.local(p.PayUntil)
 	now := time.Now()
-	if now.Before(lapsesAt(due)) {
-		remind := func(tx *sql.Tx) error {
-			if now.Before(remindAt(due)) {
-				return nil
-			}
-			// The mail's name has the due day, so each due day gets one reminder, however often this step runs.
-			return AddMail(tx, fmt.Sprintf("%s.reminder.%d", p.ID, p.PayUntil), p.ID, MailReminder)
-		}
-		return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: store.InOrder(remind, p.repeatIfStale)}, nil
+	if now.Before(lapsesAt(s.local(p.PayUntil))) {
+		return s.remindAndWait(p, now), nil
 	}
 
-	// The wait is over. Read what decides whether the tickets may be cancelled.
 	tickets, err := s.Tickets(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	isListed, err := s.mayBePaid(ctx, p) // a bank's file has money for it, about which staff have not decided yet
+	isInDoubt, err := s.isDebtInDoubt(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
+	}
+
+	// If staff have to decide, only the wait ends. Settling then lists the missing sum for them.
+	hasBegun := start != nil && start.Before(now)
+	needsStaff := isInDoubt || hasBegun || !p.HidesCodes()
+	if needsStaff || len(tickets) == 0 {
+		return jobs.Next{Step: Settle, Write: p.set(`pay_until = 0`)}, nil
+	}
+	return p.lapse(tickets), nil
+}
+
+// remindAndWait returns the result that repeats the step Owed later, and queues the reminder if its time has come.
+// repeatIfStale leads to settling instead if an order has changed meanwhile.
+func (s *Sale) remindAndWait(p *Purchase, now time.Time) jobs.Next {
+	remind := func(tx *sql.Tx) error {
+		if now.Before(remindAt(s.local(p.PayUntil))) {
+			return nil
+		}
+		// The mail's name has the due day, so each due day gets one reminder, however often the step runs.
+		return AddMail(tx, fmt.Sprintf("%s.reminder.%d", p.ID, p.PayUntil), p.ID, MailReminder)
+	}
+	return jobs.Next{Wait: s.untilNextLook(p.PayUntil), Write: store.InOrder(remind, p.repeatIfStale)}
+}
+
+// isDebtInDoubt reports whether an overdue purchase is not plainly unpaid: a part was paid other than by gift cards, a
+// bank's file has money that may be for it, or a recovery has restored one of its invoices.
+func (s *Sale) isDebtInDoubt(ctx context.Context, p *Purchase) (bool, error) {
+	isInBankFile, err := s.mayBePaid(ctx, p)
+	if err != nil {
+		return false, err
 	}
 	invoices, err := s.InvoicesOf(ctx, p)
 	if err != nil {
-		return jobs.Next{}, err
+		return false, err
 	}
 
-	// If somebody has to decide, only the wait ends. Settling then lists the missing sum for staff. The money that gift
-	// cards have paid does not count as a part payment here.
-	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift) || isListed
+	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift)
 	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
-	hasBegun := begins != nil && begins.Before(now)
-	if !p.HidesCodes() || isPartlyPaid || isRestored || hasBegun || len(tickets) == 0 {
-		return jobs.Next{Step: Settle, Write: p.set(`pay_until = 0`)}, nil
-	}
+	return isPartlyPaid || isInBankFile || isRestored, nil
+}
 
+// lapse returns the step that cancels the tickets of an invoice which was not paid in time.
+func (p *Purchase) lapse(tickets []Ticket) jobs.Next {
 	names := make([]string, len(tickets))
 	for i := range tickets {
 		names[i] = tickets[i].Name
 	}
 
-	// The invoice lapses, and the step Cancel ends the tickets that the column cancelling names. The column accepted
-	// would have the terms of a refund, and there are none here.
-	lapse := p.set(`pay_until = 0, billing = $2, cancelling = $3, accepted = ''`, Lapsed, asJSON{names})
-	return jobs.Next{Step: Cancel, Write: store.InOrder(lapse, p.noteCalledOff(names...))}, nil
+	// The step Cancel ends the tickets that the column cancelling names. The column accepted would have the terms of a
+	// refund, and there are none here.
+	write := p.set(`pay_until = 0, billing = $2, cancelling = $3, accepted = ''`, Lapsed, asJSON{names})
+	return jobs.Next{Step: Cancel, Write: store.InOrder(write, p.noteCalledOff(names...))}
 }
 
 // ErrNotOwed says that a purchase does not wait for a bank transfer, or not for that sum.

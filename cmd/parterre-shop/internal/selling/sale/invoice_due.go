@@ -16,7 +16,7 @@ import (
 )
 
 // This file works out when an invoice is due, when its buyer is reminded, and when the shop stops waiting for the bank
-// transfer. The due day depends on when the event begins, and moves if the event does. A parameter named begins is that
+// transfer. The due day depends on when the event begins, and moves if the event does. A parameter named start is that
 // time, or nil if the event has no date.
 
 // The terms of an invoice, in days.
@@ -42,11 +42,10 @@ func lastSecond(at time.Time) time.Time {
 	return time.Date(year, month, day+1, 0, 0, -1, 0, at.Location()) // one second before the next midnight
 }
 
-// beforeEvent returns a day, or the day some days before an event if that is earlier. begins is nil for an event
-// without a date.
-func beforeEvent(day time.Time, begins *time.Time, days int) time.Time {
-	if begins != nil {
-		if latest := begins.In(day.Location()).AddDate(0, 0, -days); latest.Before(day) {
+// beforeEvent returns a day, or the day some days before an event if that is earlier.
+func beforeEvent(day time.Time, start *time.Time, days int) time.Time {
+	if start != nil {
+		if latest := start.In(day.Location()).AddDate(0, 0, -days); latest.Before(day) {
 			return latest
 		}
 	}
@@ -61,19 +60,20 @@ func later(a, b time.Time) time.Time {
 }
 
 // dueDay returns the last second of the day on which an invoice is due.
-func dueDay(now time.Time, begins *time.Time) time.Time {
-	day := beforeEvent(now.AddDate(0, 0, daysToPay), begins, daysBeforeEvent)
+func dueDay(now time.Time, start *time.Time) time.Time {
+	day := beforeEvent(now.AddDate(0, 0, daysToPay), start, daysBeforeEvent)
 	return lastSecond(later(now, day))
 }
 
-// followedDay returns when an invoice is due after its event's start has moved from was to begins. written is when the
-// invoice was written, and due is its due day so far. If the event is put off, the buyer gets back the time to pay that
-// its old date had cut off. If the event comes earlier, the due day may come earlier, too, but by no more days than the
-// event has moved. So extra time that staff have given is kept. The day never moves into the past.
-func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time {
-	isPutOff := begins == nil || (was != nil && begins.After(*was))
+// dueDayAfterMove returns when an invoice is due after its event has moved. due is its due day so far.
+//
+// If the event is put off, the buyer gets back the time to pay that its old date had cut off. If the event comes
+// earlier, the due day may come earlier, too, but by no more days than the event has moved. So extra time that staff
+// have given is kept. The day never moves into the past.
+func dueDayAfterMove(now, writtenAt, due time.Time, oldStart, newStart *time.Time) time.Time {
+	isPutOff := newStart == nil || (oldStart != nil && newStart.After(*oldStart))
 	if isPutOff {
-		if uncut := dueDay(written, begins); uncut.After(due) {
+		if uncut := dueDay(writtenAt, newStart); uncut.After(due) {
 			return later(uncut, lastSecond(now))
 		}
 		return due
@@ -81,25 +81,25 @@ func followedDay(now, written, due time.Time, was, begins *time.Time) time.Time 
 
 	// If staff have let the due day come closer to the event than usual, it may stay that close.
 	days := daysBeforeEvent
-	if was != nil {
+	if oldStart != nil {
 		const day = 24 * time.Hour
-		endOfEventDay := lastSecond(was.In(due.Location()))
+		endOfEventDay := lastSecond(oldStart.In(due.Location()))
 		daysFromDueToEvent := int(endOfEventDay.Sub(due).Round(day) / day) // rounded, as the clocks may change between
 		days = min(days, daysFromDueToEvent)
 	}
-	if earlier := lastSecond(later(now, beforeEvent(due, begins, days))); earlier.Before(due) {
+	if earlier := lastSecond(later(now, beforeEvent(due, newStart, days))); earlier.Before(due) {
 		return earlier
 	}
 	return due
 }
 
-// longerDay returns when an invoice is due after staff have given more time: in two weeks, or a week later than it was,
-// whichever is later. isWithheld says that the buyer gets the tickets' codes only after paying. Such an invoice is due
-// no later than the day before the event, unless the event has begun.
-func longerDay(now, due time.Time, begins *time.Time, isWithheld bool) time.Time {
+// extendedDueDay returns when an invoice is due after staff have given more time: in two weeks, or a week later than it
+// was, whichever is later. isWithheld says that the buyer gets the tickets' codes only after paying. Such an invoice is
+// due no later than the day before the event, unless the event has begun.
+func extendedDueDay(now, due time.Time, start *time.Time, isWithheld bool) time.Time {
 	longer := later(now.AddDate(0, 0, daysToPay), due.AddDate(0, 0, daysMore))
-	if isWithheld && begins != nil && begins.After(now) {
-		longer = beforeEvent(longer, begins, 1)
+	if isWithheld && start != nil && start.After(now) {
+		longer = beforeEvent(longer, start, 1)
 	}
 	return lastSecond(longer)
 }
@@ -125,8 +125,8 @@ func afterWorkingDays(at time.Time, days int) time.Time {
 }
 
 // canArrive reports whether a transfer that is made now is known by the day of an event.
-func canArrive(now time.Time, begins *time.Time) bool {
-	return begins == nil || !afterWorkingDays(now, workingDaysToArrive).After(lastSecond(begins.In(now.Location())))
+func canArrive(now time.Time, start *time.Time) bool {
+	return start == nil || !afterWorkingDays(now, workingDaysToArrive).After(lastSecond(start.In(now.Location())))
 }
 
 // canTransferArrive reports whether there is time for a bank transfer before each date of a purchase, or before its end
@@ -153,9 +153,9 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 	return true, nil
 }
 
-// begins returns when the earliest date of a purchase begins; nil = there is no date, or the events are deleted. A date
-// of which a sold purchase has nothing left does not count, unless that is true of all its dates.
-func (s *Sale) begins(ctx context.Context, p *Purchase) (*time.Time, error) {
+// earliestStart returns when the first date of a purchase begins; nil = there is no date, or the events are deleted. A
+// date of which a sold purchase has nothing left does not count, unless that is true of all its dates.
+func (s *Sale) earliestStart(ctx context.Context, p *Purchase) (*time.Time, error) {
 	bill := p.Bill
 	if p.settling != nil { // its stored bill is about to be replaced
 		bill = p.settling.bill
@@ -185,16 +185,16 @@ func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Tim
 
 // startOf returns an event's beginning as the column due_for stores it: in Unix milliseconds, or 0 without a date. That
 // column (Purchase.dueFor) remembers the beginning from which an invoice's due day was worked out.
-func startOf(begins *time.Time) int64 {
-	if begins == nil {
+func startOf(start *time.Time) int64 {
+	if start == nil {
 		return 0
 	}
-	return begins.UnixMilli()
+	return start.UnixMilli()
 }
 
-// followEvent returns when a purchase that waits for a transfer is due, now that its event begins at a time.
-func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) (payUntil int64, err error) {
-	if startOf(begins) == p.dueFor {
+// presentDueDay returns when a purchase that waits for a transfer is due, now that its event begins at start.
+func (s *Sale) presentDueDay(ctx context.Context, p *Purchase, start *time.Time) (payUntil int64, err error) {
+	if startOf(start) == p.dueFor {
 		return p.PayUntil, nil
 	}
 
@@ -206,13 +206,13 @@ func (s *Sale) followEvent(ctx context.Context, p *Purchase, begins *time.Time) 
 		return p.PayUntil, nil
 	}
 
-	var was *time.Time
+	var oldStart *time.Time
 	if p.dueFor != 0 {
-		was = new(time.UnixMilli(p.dueFor))
+		oldStart = new(time.UnixMilli(p.dueFor))
 	}
 	payable := all.Payable(all.Last().Number) // the newest invoice that is no credit note
-	written := s.local(payable.At)
-	return followedDay(s.local(jobs.Now()), written, s.local(p.PayUntil), was, begins).UnixMilli(), nil
+	writtenAt := s.local(payable.At)
+	return dueDayAfterMove(s.local(jobs.Now()), writtenAt, s.local(p.PayUntil), oldStart, start).UnixMilli(), nil
 }
 
 // FollowEvent schedules the unpaid invoices of an event for settling, since its date has changed. The deadlines of
@@ -233,13 +233,13 @@ var ErrNoMoreTime = errors.New("sale: the event is too near for more time")
 
 // WaitLonger makes an invoice due later, and returns when. It returns ErrNotOwed if p is out of date.
 func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *orderhistory.Action) (payUntil int64, err error) {
-	begins, err := s.begins(ctx, p)
+	start, err := s.earliestStart(ctx, p)
 	if err != nil {
 		return 0, err
 	}
 
 	now := jobs.Now()
-	payUntil = longerDay(s.local(now), s.local(p.PayUntil), begins, p.HidesCodes()).UnixMilli()
+	payUntil = extendedDueDay(s.local(now), s.local(p.PayUntil), start, p.HidesCodes()).UnixMilli()
 	if payUntil <= max(now, p.PayUntil) {
 		return 0, ErrNoMoreTime
 	}
@@ -247,7 +247,7 @@ func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *orderhistory.Acti
 	err = s.changeUnpaid(ctx, p.ID, p.Outstanding, a, func(tx *sql.Tx) error {
 		// The old day is compared, so that the time is not given twice for two requests that come at once.
 		isCurrent, err := store.Changed(tx.Exec(`update purchases set pay_until = $2, due_for = $3
-			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startOf(begins), p.PayUntil))
+			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startOf(start), p.PayUntil))
 		if err != nil {
 			return err
 		}

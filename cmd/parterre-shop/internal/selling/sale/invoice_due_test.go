@@ -48,7 +48,7 @@ func TestTheDueDayFollowsTheEvent(t *testing.T) {
 		"given a date for the first time":  {2, 15, 0, 10, 7},
 		"given a date that does not press": {2, 22, 0, 30, 22},
 	} {
-		got := followedDay(*inMarch(c.today), *inMarch(1), lastSecond(*inMarch(c.due)), inMarch(c.was), inMarch(c.begins))
+		got := dueDayAfterMove(*inMarch(c.today), *inMarch(1), lastSecond(*inMarch(c.due)), inMarch(c.was), inMarch(c.begins))
 		if !got.Equal(lastSecond(*inMarch(c.want))) {
 			t.Errorf("%s: it is due on %s", name, got)
 		}
@@ -57,7 +57,8 @@ func TestTheDueDayFollowsTheEvent(t *testing.T) {
 
 func TestAnEarlierHourTakesNoTimeBack(t *testing.T) {
 	due := lastSecond(*inMarch(10)) // staff gave time until the day before the event
-	if got := followedDay(*inMarch(2), *inMarch(1), due, inMarch(11), new(inMarch(11).Add(-time.Hour))); !got.Equal(due) {
+	got := dueDayAfterMove(*inMarch(2), *inMarch(1), due, inMarch(11), new(inMarch(11).Add(-time.Hour)))
+	if !got.Equal(due) {
 		t.Errorf("it is due on %s", got)
 	}
 }
@@ -74,7 +75,7 @@ func TestMoreTimeEndsBeforeAnEventOnlyForTicketsThatWait(t *testing.T) {
 		"with the tickets sent":     {1, 8, 11, false, 15},
 		"after the event":           {12, 8, 11, true, 26},
 	} {
-		got := longerDay(*inMarch(c.today), lastSecond(*inMarch(c.due)), inMarch(c.begins), c.isWithheld)
+		got := extendedDueDay(*inMarch(c.today), lastSecond(*inMarch(c.due)), inMarch(c.begins), c.isWithheld)
 		if !got.Equal(lastSecond(*inMarch(c.want))) {
 			t.Errorf("%s: it is due on %s", name, got)
 		}

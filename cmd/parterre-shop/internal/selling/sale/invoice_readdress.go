@@ -11,17 +11,6 @@ import (
 
 // This file corrects the recipient of a purchase's invoices, as when a buyer needs them in a company's name.
 
-// net returns the lines of all invoices, less those of the credit notes.
-func (all Invoices) net() []InvoiceLine {
-	var sum Bill
-	for i := range all {
-		for _, l := range all[i].Bill() {
-			sum.add(&l)
-		}
-	}
-	return all.linesOf(sum)
-}
-
 // Readdress gives a purchase's invoices another recipient. An invoice never changes, so the old recipient gets a credit
 // note for everything, and the new one gets an invoice for the same. The old references still pay for the purchase.
 func (s *Sale) Readdress(ctx context.Context, id string, to *remittance.Address, a *orderhistory.Action) error {

@@ -23,9 +23,9 @@ func (s *Sale) UnpaidInvoices(ctx context.Context) (unpaid []Unpaid, err error) 
 		byPurchase[invoices[i].Purchase] = append(byPurchase[invoices[i].Purchase], invoices[i])
 	}
 
-	// The ID of a payment begins with fromFile if it was read from a bank statement.
+	// The ID of a payment begins with bankFilePrefix if it was read from a bank statement.
 	const columns = `select purchase, outstanding, pay_until, request, exists (select 1 from payments m
-		where m.purchase = purchases.purchase and m.amount < 0 and m.payment like '` + fromFile + `%') `
+		where m.purchase = purchases.purchase and m.amount < 0 and m.payment like '` + bankFilePrefix + `%') `
 	for scan := range s.Store.Rows(ctx, columns+waiting+` order by pay_until, created`) {
 		var id string
 		var request Request

@@ -13,22 +13,24 @@ import (
 // Staff import the files in which their bank lists the account's transfers (package bankimport). This file books such
 // a transfer for its purchases, and tells which purchases are named by a transfer that staff have yet to decide about.
 
-// fromFile begins the IDs of the payments that come from a bank's file. Such an ID is "bank/TRANSFER/N", where N counts
-// the purchases among which the transfer is divided.
-const fromFile = "bank/"
+// bankFilePrefix begins the IDs of the payments that come from a bank's file. Such an ID is "bank/TRANSFER/N", where N
+// counts the purchases among which the transfer is divided.
+const bankFilePrefix = "bank/"
 
 // IsBankByHand reports whether the payment is a bank transfer that staff have booked without a bank's file.
-func (m *Payment) IsBankByHand() bool { return m.Means == Bank && !strings.HasPrefix(m.ID, fromFile) }
+func (m *Payment) IsBankByHand() bool {
+	return m.Means == Bank && !strings.HasPrefix(m.ID, bankFilePrefix)
+}
 
 // OfTransfer returns the purchase's share of a transfer that [Sale.BookTransfer] has booked.
 func (p *Purchase) OfTransfer(id string) int64 {
-	return p.Payments.sum(func(m *Payment) bool { return strings.HasPrefix(m.ID, fromFile+id+"/") })
+	return p.Payments.sum(func(m *Payment) bool { return strings.HasPrefix(m.ID, bankFilePrefix+id+"/") })
 }
 
 // ThroughBank returns the money that imported files have shown to leave the seller's account for this purchase. It is a
 // part of [Purchase.ByHand]. Mostly the bank has reversed a payment, but a file does not tell that from a refund.
 func (p *Purchase) ThroughBank() int64 {
-	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && strings.HasPrefix(m.ID, fromFile) })
+	return -p.Payments.sum(func(m *Payment) bool { return m.Amount < 0 && strings.HasPrefix(m.ID, bankFilePrefix) })
 }
 
 // BookTransfer books one transfer m from a bank's file, and divides it among the purchases with the given IDs. Of an
@@ -55,35 +57,39 @@ func (s *Sale) BookTransfer(
 		if err := accept(tx, purchases); err != nil {
 			return err
 		}
-
-		left := m.Amount
-		for i := range purchases {
-			share := m
-			share.ID = fmt.Sprint(fromFile, m.ID, "/", i) // the same for a repeat, which then books nothing twice
-			share.Purchase = ids[i]
-			share.Means = Bank
-
-			switch {
-			case i == len(ids)-1:
-				share.Amount = left
-			case m.Amount > 0:
-				share.Amount = max(0, min(left, purchases[i].Outstanding))
-			default:
-				share.Amount = min(0, max(left, -purchases[i].Payments.By(Bank)))
-			}
-			left -= share.Amount
-			if share.Amount == 0 {
-				continue
-			}
-
-			share.sealedNote = s.Store.Seal(payer, "payment", share.ID)
-			if err := bookForInvoice(tx, &share); err != nil {
-				return err
-			}
-		}
-		return nil
+		return s.bookShares(tx, m, payer, ids, purchases)
 	}
 	return whenFree(ctx, func() error { return s.Store.Tx(write) })
+}
+
+// bookShares divides a transfer among the purchases with the given IDs, and books each share.
+func (s *Sale) bookShares(tx *sql.Tx, transfer Payment, payer string, ids []string, purchases []Purchase) error {
+	left := transfer.Amount
+	for i := range purchases {
+		share := transfer
+		share.ID = fmt.Sprint(bankFilePrefix, transfer.ID, "/", i) // the same for a repeat, so nothing is booked twice
+		share.Purchase = ids[i]
+		share.Means = Bank
+
+		switch {
+		case i == len(ids)-1:
+			share.Amount = left
+		case transfer.Amount > 0:
+			share.Amount = max(0, min(left, purchases[i].Outstanding))
+		default:
+			share.Amount = min(0, max(left, -purchases[i].Payments.By(Bank)))
+		}
+		left -= share.Amount
+		if share.Amount == 0 {
+			continue
+		}
+
+		share.sealedNote = s.Store.Seal(payer, "payment", share.ID)
+		if err := bookForInvoice(tx, &share); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // lockPayments schedules a purchase for settling, which locks its row, and reads what is paid and outstanding.
@@ -106,7 +112,7 @@ func SettleAgain(tx *sql.Tx, id string) error { return settleAgain(context.Backg
 // outgoing transfer that names the purchase, and staff have not decided about it yet. Until they have, the buyer does
 // not get the tickets' barcodes.
 func (s *Sale) mayBeTakenBack(ctx context.Context, p *Purchase) (bool, error) {
-	if !slices.ContainsFunc(p.Payments, func(m Payment) bool { return strings.HasPrefix(m.ID, fromFile) }) {
+	if !slices.ContainsFunc(p.Payments, func(m Payment) bool { return strings.HasPrefix(m.ID, bankFilePrefix) }) {
 		return false, nil
 	}
 

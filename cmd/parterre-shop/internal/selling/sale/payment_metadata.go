@@ -60,6 +60,16 @@ func readParts(text string) (parts []Part) {
 	return parts
 }
 
+// readLineMetadata parses a text of JSON objects with spaces between them.
+func readLineMetadata(text string) (lines []lineMetadata) {
+	for word := range strings.FieldsSeq(text) {
+		var metadata lineMetadata
+		_ = json.Unmarshal([]byte(word), &metadata) // if staff have edited it badly, the line has one part
+		lines = append(lines, metadata)
+	}
+	return lines
+}
+
 // linesOf returns the lines that paymentMetadata wrote. Release 0.3.0 described one line, and all further parts were
 // extras.
 func linesOf(a *pay.About) (lines []*Line) {
@@ -68,14 +78,16 @@ func linesOf(a *pay.About) (lines []*Line) {
 	first := Part{Event: a.Event, Hold: a.Hold}
 	parts := slices.Concat([]Part{first}, readParts(others), readParts(a.Extras))
 
+	described := readLineMetadata(a.Lines)
+	if len(described) == 0 { // the one line of release 0.3.0
+		described = []lineMetadata{{Others: len(readParts(others)), Group: group}}
+	}
+
 	// Each pass makes one line, and takes that line's parts off the front of the list.
-	for words := strings.Fields(a.Lines); len(parts) > 0; {
-		metadata := lineMetadata{IsExtra: true} // for a part that no JSON object describes
-		if i := len(lines); i < len(words) {
-			metadata = lineMetadata{}
-			_ = json.Unmarshal([]byte(words[i]), &metadata) // if staff have edited it badly, the line has one part
-		} else if i == 0 { // the first line of release 0.3.0
-			metadata = lineMetadata{Others: len(readParts(others)), Group: group}
+	for len(parts) > 0 {
+		metadata := lineMetadata{IsExtra: true} // for a part that nothing describes
+		if i := len(lines); i < len(described) {
+			metadata = described[i]
 		}
 
 		// The line takes its first part and its others. The bounds guard against a count that was edited.

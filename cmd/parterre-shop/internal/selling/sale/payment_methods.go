@@ -107,10 +107,20 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 		return store.Optional(err) // no row means that there is nothing to do
 	}
 
-	var writes []func(*sql.Tx) error
 	// The list begins a week (reconcileBack) before the oldest row, since a row that was written again after a restore
 	// is younger than its payment.
 	since := time.UnixMilli(oldest).Add(-reconcileBack)
+	if err := s.noteListedMethods(ctx, provider, since); err != nil {
+		return err
+	}
+
+	// Only after the whole list was read are the remaining payments marked, so that they are not looked for again.
+	return s.markMethodsUnknown(ctx, provider, began)
+}
+
+// noteListedMethods stores the methods of the provider's payments since a time, in portions.
+func (s *Sale) noteListedMethods(ctx context.Context, provider pay.Provider, since time.Time) error {
+	var writes []func(*sql.Tx) error
 	for money, err := range provider.List(ctx, since) {
 		if err != nil {
 			return err
@@ -125,16 +135,16 @@ func (s *Sale) learnMethods(ctx context.Context, provider pay.Provider) error {
 			writes = nil
 		}
 	}
-	if err := s.Store.Background(ctx, store.InOrder(writes...)); err != nil {
-		return err
-	}
+	return s.Store.Background(ctx, store.InOrder(writes...))
+}
 
-	// Only after the whole list was read are the remaining payments marked, so that they are not looked for again.
+// markMethodsUnknown gives unknownMethod to the purchases that meet lacksMethod, and were created until a time.
+func (s *Sale) markMethodsUnknown(ctx context.Context, provider pay.Provider, untilMillis int64) error {
 	for hasMore := true; hasMore; {
 		err := s.Store.Background(ctx, func(tx *sql.Tx) (err error) {
 			hasMore, err = store.Changed(tx.Exec(`update purchases set method = $2 where method = '' and purchase in
 				(select purchase from purchases where `+lacksMethod+` and created <= $3 limit $4)`,
-				provider.Name(), unknownMethod, began, store.Portion))
+				provider.Name(), unknownMethod, untilMillis, store.Portion))
 			return err
 		})
 		if err != nil {

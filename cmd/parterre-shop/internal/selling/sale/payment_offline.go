@@ -5,9 +5,6 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
@@ -194,62 +191,6 @@ func book(tx *sql.Tx, m *Payment) (isNew bool, err error) {
 	return true, settleAgain(context.Background(), tx, cardsPurchase, cardsPurchase)
 }
 
-// GiftShares returns what each gift card has paid of a purchase and not got back.
-func (all Payments) GiftShares() (shares Payments) {
-	seen := map[string]bool{}
-	for i := range all {
-		card := all[i].GiftCard
-		if all[i].Means != Gift || seen[card] {
-			continue
-		}
-		seen[card] = true
-
-		if left := all.sum(func(m *Payment) bool { return m.Means == Gift && m.GiftCard == card }); left > 0 {
-			shares = append(shares, Payment{
-				Purchase: all[i].Purchase, Means: Gift, Amount: left, Currency: all[i].Currency, GiftCard: card,
-				cardState: all[i].cardState, cardFirstID: all[i].cardFirstID,
-			})
-		}
-	}
-	return shares
-}
-
-// returnToGiftCards books money back to the gift cards that paid for a purchase: an amount, or all that they paid if
-// that is less.
-func returnToGiftCards(tx *sql.Tx, purchase string, amount int64) error {
-	return returnToCardsIn(tx, purchase, amount, cardValid)
-}
-
-// returnToCardsIn works like returnToGiftCards. The cards that are in the given state, such as cardValid, get their
-// money first, and the other cards get what is left.
-func returnToCardsIn(tx *sql.Tx, purchase string, amount int64, state string) error {
-	if amount <= 0 {
-		return nil
-	}
-
-	all, err := paymentsOf(tx, purchase)
-	if err != nil {
-		return err
-	}
-	shares := all.GiftShares()
-	slices.SortStableFunc(shares, func(a, b Payment) int {
-		return cmp.Compare(store.Bit(a.cardState != state), store.Bit(b.cardState != state))
-	})
-
-	for _, share := range shares {
-		share.Amount = -min(share.Amount, amount)
-		share.isBlocked = share.cardState == codes.Fraud
-		if share.Amount == 0 {
-			break
-		}
-		if _, err := book(tx, &share); err != nil {
-			return err
-		}
-		amount += share.Amount // share.Amount is below 0, so less is left to give back
-	}
-	return nil
-}
-
 // giveUp gives back all that a failed purchase has taken from the shop's own tables: the uses of its promo code, the
 // money of gift cards, and credit. It runs in every transaction that writes the step Failed, which can happen more than
 // once for a purchase.
@@ -274,34 +215,4 @@ func (p *Purchase) giveUp(tx *sql.Tx) error {
 		return err
 	}
 	return p.returnCredit(tx, p.Payments.borrowed())
-}
-
-// writeGiftShares returns the gift cards' shares as one text: "card amount card amount …". A card that is replaced
-// gets a new ID. The text names each card by its first ID, since a backup may lack the later ones.
-func (p *Purchase) writeGiftShares() string {
-	var words []string
-	for _, share := range p.Payments.GiftShares() {
-		words = append(words, cmp.Or(share.cardFirstID, share.GiftCard), strconv.FormatInt(share.Amount, 10))
-	}
-	return strings.Join(words, " ")
-}
-
-// readGiftShares parses what writeGiftShares wrote.
-func readGiftShares(text, purchase, currency string) (shares Payments) {
-	// The text has pairs of words, as a list of parts has. So readParts can split it, although the names Event and Hold
-	// do not fit here.
-	for _, pair := range readParts(text) {
-		cardID := pair.Event
-		amount, err := strconv.ParseInt(pair.Hold, 10, 64)
-		if err != nil {
-			continue // staff can edit the text at the provider
-		}
-
-		if amount > 0 {
-			shares = append(shares, Payment{
-				Purchase: purchase, Means: Gift, Amount: amount, Currency: currency, GiftCard: cardID,
-			})
-		}
-	}
-	return shares
 }

@@ -67,6 +67,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 	}
 
 	// The first case that fits decides. A payment that has come is accepted even after the deadline.
+	hasCome := money.State == pay.Authorised || money.State == pay.Paid
 	switch {
 	case money.State == pay.Arriving: // the hold may end meanwhile, and is not released: confirm can take it again
 		return s.lookAgain(p, Arriving), nil
@@ -77,12 +78,12 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 		return next, nil
 	case p.Reason != "": // the places were given back while the money was on its way
 		return jobs.Next{Step: Settle}, nil
-	case money.State != pay.Authorised && money.State != pay.Paid && p.hasEndedInOutage(t):
+	case !hasCome && p.hasEndedInOutage(t):
 		return p.undo(ReasonOfferEnded), nil
 	case money.State == pay.Cancelled || p.isSettledByHand: // staff may have refunded it, or sold other tickets
 		return p.undo(ReasonPaymentLost), nil
-	case money.State == pay.Authorised || money.State == pay.Paid:
-		return s.paid(ctx, p, money)
+	case hasCome:
+		return s.acceptPayment(ctx, p, money)
 	case time.Since(time.UnixMilli(p.PayUntil)) >= s.Grace:
 		return s.undoUnpaid(ctx, p)
 	case p.Request.ByStaff: // the buyer has got a link for paying
@@ -123,22 +124,22 @@ func (p *Purchase) hurryIfStale() func(*sql.Tx) error {
 	return store.Statement(`update purchases set stale = 0, due = $2 where purchase = $1 and stale = 1`, p.ID, atOnce)
 }
 
-// paid returns the step Confirm for a payment that has come. If a performance is over, the card looks stolen or a
-// limit is exceeded, it returns the step Undo, and the shop keeps no money.
-func (s *Sale) paid(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.Next, error) {
+// acceptPayment returns the step Confirm for a payment that has come. If a performance is over, the card looks stolen
+// or a limit is exceeded, it returns the step Undo, and the shop keeps no money.
+func (s *Sale) acceptPayment(ctx context.Context, p *Purchase, money *pay.Payment) (jobs.Next, error) {
 	// Partial result: a buyer who has paid in time need not wait for an event that cannot be read, since the step Open
-	// has checked the dates minutes ago. last then covers the events that were read before the error.
-	last, err := s.cutoffOf(ctx, p)
+	// has checked the dates minutes ago. deadline then covers the events that were read before the error.
+	deadline, err := s.cutoffOf(ctx, p)
 	if err != nil && (p.Request.ByStaff || !p.IsHeld()) {
 		return jobs.Next{}, err
 	}
-	if last.hasPassed() {
+	if deadline.hasPassed() {
 		isSold, err := s.mayBeSoldAlready(ctx, p, money)
 		if err != nil {
 			return jobs.Next{}, err
 		}
 		if !isSold {
-			return p.undoFor(last.line, last.reason), nil
+			return p.undoFor(deadline.line, deadline.reason), nil
 		}
 	}
 
@@ -209,13 +210,13 @@ func (s *Sale) TakeHint(ctx context.Context, h pay.Hint) (err error) {
 	if h.Mark == "" { // it is about paying, and not about a refund or a dispute
 		return s.Store.Tx(hurry(h.Purchase))
 	}
-	_, err = s.notice(ctx, h)
+	_, err = s.reopenIfNewMark(ctx, h)
 	return err
 }
 
-// notice schedules a purchase for settling if the hint names a state of a refund or dispute that the purchase lacks,
-// and reports whether it did.
-func (s *Sale) notice(ctx context.Context, h pay.Hint) (isNews bool, err error) {
+// reopenIfNewMark schedules a purchase for settling if the hint names a state of a refund or dispute that the purchase
+// lacks, and reports whether it did.
+func (s *Sale) reopenIfNewMark(ctx context.Context, h pay.Hint) (isNews bool, err error) {
 	var marks string
 	err = s.Store.QueryRowContext(ctx, `select marks from purchases where purchase = $1`, h.Purchase).Scan(&marks)
 	if errors.Is(err, sql.ErrNoRows) { // other shops may use the same account

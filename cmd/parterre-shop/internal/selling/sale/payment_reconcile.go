@@ -51,7 +51,7 @@ func (s *Sale) ReconcileDaily(ctx context.Context) {
 func (s *Sale) Reconcile(ctx context.Context, since time.Time) (found int, err error) {
 	for _, provider := range s.Providers() { // a provider that fails does not hold up the others
 		// Partial result: the purchases that were found before an error are scheduled, and so they count.
-		differing, compareErr := s.comparePayments(ctx, provider, since, s.compare)
+		differing, compareErr := s.comparePayments(ctx, provider, since, s.compareWithRow)
 		found += differing
 
 		learnErr := s.learnMethods(ctx, provider) // fills in the payment method of the purchases that lack it
@@ -105,7 +105,7 @@ func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found
 			return found, err
 		}
 
-		isNews, err := s.notice(ctx, hint)
+		isNews, err := s.reopenIfNewMark(ctx, hint)
 		if err != nil {
 			return found, err
 		}
@@ -116,22 +116,15 @@ func (s *Sale) compareChanges(ctx context.Context, provider pay.Provider) (found
 	return found, nil
 }
 
-// compare compares a payment with its purchase's row, and reports whether it has scheduled the purchase for a step.
-func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error) {
+// compareWithRow compares a payment with its purchase's row, and reports whether it has scheduled a step.
+func (s *Sale) compareWithRow(ctx context.Context, provider string, money *pay.Payment) (differed bool, err error) {
 	var step, bookedProvider, bookedPayment string
 	var captured, refunded int64
 	const query = `select step, provider, payment, captured, refunded from purchases where purchase = $1`
 	err = s.Store.QueryRowContext(ctx, query, money.Purchase).
 		Scan(&step, &bookedProvider, &bookedPayment, &captured, &refunded)
 	if errors.Is(err, sql.ErrNoRows) { // as after a restore from a backup
-		known, err := s.isKnown(ctx, money)
-		if err != nil {
-			return false, err
-		}
-		if !known {
-			return false, s.unknown(money)
-		}
-		return s.bringBack(provider, money)
+		return s.handleMissingRow(ctx, provider, money)
 	}
 	if err != nil {
 		return false, err
@@ -142,7 +135,7 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 		return false, nil
 	case bookedProvider != provider || bookedPayment != money.ID:
 		// The provider has opened this payment in a call that seemed to fail, or the row comes from a backup.
-		return false, s.unknown(money)
+		return false, s.reportUnknownPayment(money)
 	case captured == money.Captured && refunded == money.Refunded && money.State == pay.Paid:
 		return false, nil
 	}
@@ -155,9 +148,22 @@ func (s *Sale) compare(ctx context.Context, provider string, money *pay.Payment)
 	return differed, err
 }
 
-// isKnown reports whether the core knows any of the holds that a payment names. If it knows none, the payment may come
+// handleMissingRow deals with a payment whose purchase the database lacks, and reports whether it has written the
+// purchase again.
+func (s *Sale) handleMissingRow(ctx context.Context, provider string, money *pay.Payment) (isRestored bool, _ error) {
+	isKnown, err := s.isAnyHoldKnown(ctx, money)
+	if err != nil {
+		return false, err
+	}
+	if !isKnown {
+		return false, s.reportUnknownPayment(money)
+	}
+	return s.restoreFromPayment(provider, money)
+}
+
+// isAnyHoldKnown reports whether the core knows a hold that a payment names. If it knows none, the payment may come
 // from a copy of this shop, or belong to another cluster. A person has to find that out, and nothing is refunded.
-func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
+func (s *Sale) isAnyHoldKnown(ctx context.Context, money *pay.Payment) (bool, error) {
 	purchase := &Purchase{Lines: linesOf(&money.About)} // only for listing the holds that the payment names
 	for _, part := range purchase.Parts() {
 		_, err := s.Core.GetHold(ctx, part.Event, part.Hold)
@@ -172,8 +178,8 @@ func (s *Sale) isKnown(ctx context.Context, money *pay.Payment) (bool, error) {
 	return false, nil
 }
 
-// unknown opens a case for a payment that belongs to no purchase. It drops that case once the payment is refunded.
-func (s *Sale) unknown(money *pay.Payment) error {
+// reportUnknownPayment opens a case for a payment that belongs to no purchase, or drops it if the payment is refunded.
+func (s *Sale) reportUnknownPayment(money *pay.Payment) error {
 	if money.State != pay.Paid && money.State != pay.Authorised {
 		return nil
 	}
@@ -194,9 +200,9 @@ func (s *Sale) unknown(money *pay.Payment) error {
 	return s.Store.Tx(c.open)
 }
 
-// bringBack writes the purchase of a payment that the database lacks, unless staff have settled the payment's case of
-// the kind CaseUnknown. It reports whether it has written the purchase.
-func (s *Sale) bringBack(provider string, money *pay.Payment) (isNew bool, err error) {
+// restoreFromPayment writes the purchase of a payment that the database lacks, unless staff have settled the payment's
+// case of the kind CaseUnknown. It reports whether it has written the purchase.
+func (s *Sale) restoreFromPayment(provider string, money *pay.Payment) (isNew bool, err error) {
 	gifts := readGiftShares(money.Gifts, money.Purchase, money.Currency)
 	err = s.Store.Tx(func(tx *sql.Tx) (err error) {
 		// drop deletes only an open case. So a case that is still there afterwards was settled by staff.

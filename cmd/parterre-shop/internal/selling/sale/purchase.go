@@ -1,23 +1,15 @@
 package sale
 
 import (
-	"context"
-	"database/sql"
-	"database/sql/driver"
-	"encoding/json"
-	"fmt"
-	"time"
-
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file has the type Purchase, which is one row of the table purchases, and the functions that read and write that
-// row. An exchange is a purchase that replaces tickets of an earlier one. An offer is a purchase that the shop has
-// begun for a person on a waiting list, or for the winner of a ballot.
+// This file has the type Purchase, which is one row of the table purchases. An exchange is a purchase that replaces
+// tickets of an earlier one. An offer is a purchase that the shop has begun for a person on a waiting list, or for the
+// winner of a ballot.
 
 // Reasons why a purchase has ended without tickets, besides the codes of the core.
 const (
@@ -147,71 +139,6 @@ type Purchase struct {
 	justSold *client.Order // as this worker got it in the step Confirm; nil = it has to be read
 }
 
-// Find reads a purchase; sql.ErrNoRows = there is none.
-func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
-	p, hasPayments, err := readRow(s.Store.Brief(ctx), s.Store, id)
-	if err != nil {
-		return p, err
-	}
-
-	if hasPayments { // most purchases have none, and save the query
-		if p.Payments, err = paymentsOf(s.Store, id); err != nil {
-			return p, err
-		}
-	}
-
-	if p.SoldAt > 0 {
-		for _, l := range p.Lines {
-			if err := s.findSoldSeats(ctx, p, l); err != nil {
-				return p, err
-			}
-		}
-	}
-	return p, nil
-}
-
-// readRow reads a purchase without its payments.
-func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPayments bool, err error) {
-	p = &Purchase{ID: id}
-	var old oldRow
-	err = db.QueryRowContext(ctx, `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
-		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
-		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for, imported,
-		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
-		old_codes, code_tickets, borrowed, exists (select 1 from payments where purchase = $1), people.name, people.mail,
-		people.customer, reserved_until, reserved_for,
-		exists (select 1 from money_cases where purchase = $1 and kind = $2 and settled_at > 0),
-		lines, refused, joined, round, worth, credit, swapped = 1, recorded, doubted, lost, method, refund_until,
-		exists (select 1 from money_cases where purchase = $1),
-		(select cast(coalesce(sum(c.amount), 0) as bigint) from money_cases c
-			where c.purchase = $1 and kind = $3 and settled_at > 0)
-		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck, CaseGiveBack).
-		Scan(&p.Step, &p.Busy, &p.isRetried, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&old.places}, &p.Hold,
-			asJSON{&old.extras}, &p.Payer,
-			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
-			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
-			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor, &p.Import,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
-			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.ReservedUntil, &p.reservedFor,
-			&p.isSettledByHand,
-			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
-			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
-
-	if len(p.Lines) == 0 { // the row is from release 0.3.0 or earlier
-		p.Lines = old.lines(p)
-	}
-	p.arrange()
-	return p, hasPayments, err
-}
-
-// writeLines stores the lines of a purchase that is not sold, and Refused, which says why other lines have left it.
-func (p *Purchase) writeLines(tx *sql.Tx) error {
-	p.arrange()
-	return p.set(`event = $2, hold = $3, lines = $4, refused = $5, currency = $6, dates = $7`,
-		p.Event, p.Hold, asJSON{p.Lines}, asJSON{p.Refused}, p.Currency, p.dates())(tx)
-}
-
 // HasProvider reports whether the provider was asked for a payment.
 func (p *Purchase) HasProvider() bool { return p.Payment != "" && !p.IsPaidToStaff() }
 
@@ -226,95 +153,4 @@ func (p *Purchase) IsHeld() bool { return jobs.Now() < p.PayUntil }
 func (p *Purchase) IsHeldUp() bool {
 	isBeingRetried := p.isRetried && (p.Step == Cancel || (p.Step == Settle && p.Busy))
 	return p.SoldAt > 0 && (p.Step == Halted || isBeingRetried)
-}
-
-// Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
-// buyer, who would otherwise see a waiting page.
-func (s *Sale) Await(ctx context.Context, id string, maxWait time.Duration) (*Purchase, error) {
-	p, err := s.Find(ctx, id)
-	if err != nil {
-		return p, err
-	}
-	if !p.Busy || maxWait <= 0 {
-		return p, nil
-	}
-
-	// AwaitProgress returns sql.ErrNoRows if the edition has changed meanwhile. store.Optional ignores that error, so
-	// the purchase is still returned, with its new edition.
-	if _, err := s.AwaitProgress(ctx, p, maxWait); store.Optional(err) != nil {
-		return nil, err
-	}
-	return s.Find(ctx, id)
-}
-
-// Progress says how far a purchase has come.
-type Progress struct{ Step, PaymentURL string }
-
-// AwaitProgress waits as [Sale.Await] does, and reads only a few columns. It returns sql.ErrNoRows if the links of the
-// purchase have ended since it was read.
-func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, maxWait time.Duration) (now Progress, err error) {
-	const first, last = 20 * time.Millisecond, 200 * time.Millisecond // the shortest and the longest pause
-	end := time.Now().Add(maxWait)
-	for pause := first; ; pause = min(2*pause, last) {
-		var isBusy bool
-		err := s.Store.QueryRowContext(s.Store.Brief(ctx), `select step, payment_url, busy = 1 from purchases
-			where purchase = $1 and edition = $2`, p.ID, p.Edition).Scan(&now.Step, &now.PaymentURL, &isBusy)
-		if err != nil {
-			return now, err
-		}
-		if !isBusy || time.Now().After(end) {
-			return now, nil
-		}
-
-		if err := jobs.Sleep(ctx, pause); err != nil {
-			return now, err
-		}
-	}
-}
-
-// asJSON reads and writes a value as a column of JSON text. An empty column leaves the value as it is.
-type asJSON struct{ of any }
-
-// Scan implements sql.Scanner.
-func (j asJSON) Scan(column any) error {
-	text, isText := column.(string)
-	if !isText { // drivers give a string or bytes
-		text = fmt.Sprintf("%s", column)
-	}
-	if text == "" {
-		return nil
-	}
-	return json.Unmarshal([]byte(text), j.of)
-}
-
-// Value implements driver.Valuer.
-func (j asJSON) Value() (driver.Value, error) {
-	text, err := json.Marshal(j.of)
-	return string(text), err
-}
-
-// set returns the function that writes columns of the purchase's row. columns is SQL such as `reason = $2`: the values
-// begin at $2, since $1 is the purchase's ID.
-func (p *Purchase) set(columns string, values ...any) func(*sql.Tx) error {
-	return store.Statement(`update purchases set `+columns+` where purchase = $1`, append([]any{p.ID}, values...)...)
-}
-
-// withStep writes columns of a purchase in the statement that writes its next step. Their values begin at $8, after
-// those of [jobs.StepColumns] and [jobs.IfClaimed].
-func withStep(columns string, values ...any) func(*sql.Tx, ...any) (sql.Result, error) {
-	return func(tx *sql.Tx, step ...any) (sql.Result, error) {
-		return tx.Exec(`update purchases set `+jobs.StepColumns+`, `+columns+` where purchase = $1 and `+jobs.IfClaimed,
-			append(step, values...)...)
-	}
-}
-
-// undo returns the step that gives the places back, with a reason.
-func (p *Purchase) undo(reason string) jobs.Next {
-	return jobs.Next{Step: Undo, Write: p.set(`reason = $2`, reason)}
-}
-
-// key returns an idempotency key for the provider. A step that is repeated after a crash gets the same key, and so
-// moves no money twice. call tells the purchase's different calls to the provider apart.
-func (p *Purchase) key(t *jobs.Task, call any) string {
-	return fmt.Sprintf("%s/%v/%d", p.ID, call, t.Round)
 }

@@ -8,6 +8,8 @@ import (
 	"errors"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/orderhistory"
 )
 
@@ -37,6 +39,50 @@ func whenFree(ctx context.Context, change func() error) (err error) {
 // ErrBusy.
 func (s *Sale) changeWhenFree(ctx context.Context, id string, write func(*sql.Tx) error) error {
 	return whenFree(ctx, func() error { return s.change(ctx, id, write) })
+}
+
+// Await returns a purchase once no worker has it, or as it is after a while. A webhook often comes just before the
+// buyer, who would otherwise see a waiting page.
+func (s *Sale) Await(ctx context.Context, id string, maxWait time.Duration) (*Purchase, error) {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return p, err
+	}
+	if !p.Busy || maxWait <= 0 {
+		return p, nil
+	}
+
+	// AwaitProgress returns sql.ErrNoRows if the edition has changed meanwhile. store.Optional ignores that error, so
+	// the purchase is still returned, with its new edition.
+	if _, err := s.AwaitProgress(ctx, p, maxWait); store.Optional(err) != nil {
+		return nil, err
+	}
+	return s.Find(ctx, id)
+}
+
+// Progress says how far a purchase has come.
+type Progress struct{ Step, PaymentURL string }
+
+// AwaitProgress waits as [Sale.Await] does, and reads only a few columns. It returns sql.ErrNoRows if the links of the
+// purchase have ended since it was read.
+func (s *Sale) AwaitProgress(ctx context.Context, p *Purchase, maxWait time.Duration) (now Progress, err error) {
+	const minPause, maxPause = 20 * time.Millisecond, 200 * time.Millisecond
+	end := time.Now().Add(maxWait)
+	for pause := minPause; ; pause = min(2*pause, maxPause) {
+		var isBusy bool
+		err := s.Store.QueryRowContext(s.Store.Brief(ctx), `select step, payment_url, busy = 1 from purchases
+			where purchase = $1 and edition = $2`, p.ID, p.Edition).Scan(&now.Step, &now.PaymentURL, &isBusy)
+		if err != nil {
+			return now, err
+		}
+		if !isBusy || time.Now().After(end) {
+			return now, nil
+		}
+
+		if err := jobs.Sleep(ctx, pause); err != nil {
+			return now, err
+		}
+	}
 }
 
 // ChangeOrder runs call, which changes an order in the core with the key of a member of staff. It notes the action a in

@@ -13,8 +13,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// This file has the lines of a purchase. A Choice is what the buyer has asked for, and a Line adds what the shop has
-// held for it and what that costs. Both are stored as JSON in the purchase's row.
+// This file has the lines of a purchase. A Line has what the buyer has asked for (its [Choice]), what the shop has held
+// for it, and what that costs. The lines are stored as JSON in the purchase's row.
 //
 // A line is one of three things:
 //   - places at one event, which is called a date;
@@ -22,50 +22,8 @@ import (
 //   - an extra, such as a programme or a donation.
 //
 // The step Hold (cart_hold.go) holds a line's places, and notes them in Places at their list prices: the prices without
-// "the code", which is the purchase's promo code. The step Price (promo.go) lowers the prices in the core, but not in
-// Places. After the sale, Hold names the order, and the last fields of Line note what has changed since.
-
-// Choice is what one line of a purchase asks for.
-type Choice struct {
-	client.HoldRequest
-	// TypedSeats has the seats that are asked for with their ticket types. It stands in for HoldRequest.Tickets, which
-	// is not stored as JSON.
-	TypedSeats []client.SeatTicket `json:"typed_seats,omitempty"`
-	// Pass is the buyer's pass, if the event has a waiting room.
-	Pass string `json:"pass,omitempty"`
-	// IsMember allows the ticket types that are for members.
-	IsMember bool `json:"member,omitempty"`
-	// HasCodeRights says that the places were chosen with rights that only the code gives: its allotments, or its limit
-	// in MaxPlacesPerHold. Each place then takes one of the code's uses. The name in JSON is from release 0.3.0.
-	HasCodeRights bool `json:"code_allotment,omitempty"`
-	// IsBeside says that the event only accompanies others, as a car park does. Only a code for this event counts there.
-	IsBeside bool `json:"beside,omitempty"`
-	// AtCounter is a hash of the places that staff have asked for at a till; "" = they were chosen elsewhere.
-	AtCounter string `json:"counter,omitempty"`
-	// Amount is what the buyer has chosen to pay for each gift card of the line, or to donate; 0 = its event's price.
-	Amount int64 `json:"amount,omitempty"`
-	// Greeting is the key of the greeting for the line's gift cards; "" = they have none.
-	Greeting string `json:"greeting,omitempty"`
-	// HasEnded says that the shop no longer sells the date or season, though the core might. The line is then refused.
-	HasEnded bool `json:"ended,omitempty"`
-	// Season asks for the same places at several events; nil = only at the line's own. Line.Season is the result: what
-	// is held at those events.
-	Season *SeasonRequest `json:"season,omitempty"`
-}
-
-// AskFor adds a place to what is asked for.
-func (c *Choice) AskFor(p *client.Place) {
-	switch seat := (client.SeatTicket{Seat: p.Seat, Type: p.Type}); {
-	case p.Table != "":
-		c.Tables = append(c.Tables, client.Table{Table: p.Table, Type: p.Type})
-	case p.Area != "":
-		c.Areas = append(c.Areas, client.AreaQuantity{Area: p.Area, Quantity: p.Quantity, Type: p.Type})
-	case c.Season != nil:
-		c.Season.Seats = append(c.Season.Seats, seat)
-	default:
-		c.TypedSeats = append(c.TypedSeats, seat)
-	}
-}
+// "the code", which is the purchase's promo code. The step Price lowers the prices in the core, but not in Places.
+// After the sale, Hold names the order, and the last fields of Line note what has changed since.
 
 // Line is one choice in a purchase: places of a date, a season, or an extra.
 type Line struct {
@@ -108,20 +66,16 @@ type Line struct {
 
 	IsCoded bool  `json:"coded,omitempty"` // the code applies to this line
 	Uses    int64 `json:"uses,omitempty"`  // how many of its places have a use of the code in the cart
-	// Discount is one sum for the whole line: how much less it costs than its list prices. Two seats of 5000 with 10%
-	// off have a Discount of 1000. After the sale, settleCode counts only the tickets that are still valid.
+	// Discount is what the code takes off the whole line: 1000 for two seats of 5000 with 10% off. After the sale, it
+	// counts only the tickets that are still valid.
 	Discount int64 `json:"discount,omitempty"`
-	// Reductions has what the code takes off single standing places, as long as they have no tickets. It is needed only
-	// if equal places have several list prices, since a ticket does not show which of them it had. After the sale,
-	// assignReductions moves these amounts into Discounts.
-	Reductions []reduction `json:"reductions,omitempty"`
+	// PendingDiscounts has the discounts of single standing places, until the sale has given those places tickets.
+	PendingDiscounts []pendingDiscount `json:"reductions,omitempty"`
 
 	Moved []MovedTicket `json:"moved,omitempty"` // the tickets that have got other seats since the sale
 	// Regular has the seats that a subscriber may renew; nil = those of Places.
 	Regular []record.Seat `json:"regular,omitempty"`
-	// Discounts has what the code takes off single tickets, by discountKey. Most tickets need no entry, since their
-	// discount is the list price in Places less their own price. Entries are for the tickets whose seat or type was
-	// changed after the sale, and for those from Reductions.
+	// Discounts has the discounts of single tickets, where they do not follow from the list prices (promo_discounts.go).
 	Discounts map[string]int64 `json:"discounts,omitempty"`
 	// Intent is a change of seats or ticket types that was accepted, and is under way. It is about the whole purchase,
 	// and is stored in the first line only.
@@ -206,8 +160,7 @@ func (p *Purchase) Version() string {
 
 // arrange puts the extras last. It then copies the first line's event, hold and choice into the purchase's own fields.
 func (p *Purchase) arrange() {
-	rank := map[bool]int{true: 1} // an extra has the rank 1, and any other line 0
-	slices.SortStableFunc(p.Lines, func(a, b *Line) int { return rank[a.IsExtra] - rank[b.IsExtra] })
+	slices.SortStableFunc(p.Lines, func(a, b *Line) int { return store.Bit(a.IsExtra) - store.Bit(b.IsExtra) })
 
 	first := p.Lines[0]
 	p.Event = first.Event

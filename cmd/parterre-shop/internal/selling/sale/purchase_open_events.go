@@ -79,19 +79,14 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 		var order, purchase string
 		var bill Bill
 		var isSold, isFinished bool
-		var unbilled int64
-		if err := scan(&order, &purchase, asJSON{&bill}, &isSold, &isFinished, &unbilled); err != nil {
+		var ticketsPrice int64
+		if err := scan(&order, &purchase, asJSON{&bill}, &isSold, &isFinished, &ticketsPrice); err != nil {
 			return "", err
 		}
 
-		// unbilled begins as the price of the valid tickets. Nothing is left of it if the bill has the same places.
-		for i := range bill {
-			l := &bill[i]
-			// The other lines of a bill are fees, or a sum that stands for tickets which were lost before a recovery.
-			isPlace := l.Category != "" && l.Category != restoredSum && !l.Kept
-			if isSold && l.Event == event && isPlace {
-				unbilled -= l.Quantity * l.Price
-			}
+		var billedPrice int64
+		if isSold {
+			billedPrice = bill.priceOfPlacesAt(event)
 		}
 
 		switch {
@@ -99,11 +94,24 @@ func (s *Sale) WhyUnsettled(ctx context.Context, event string) (string, error) {
 			return fmt.Sprintf("order %s was not sold by this shop, so its money is unknown", order), nil
 		case !isFinished:
 			return fmt.Sprintf("purchase %s is not settled", purchase), nil
-		case unbilled != 0:
+		case billedPrice != ticketsPrice:
 			return fmt.Sprintf("the bill of purchase %s does not agree with its tickets", purchase), nil
 		}
 	}
 	return "", nil
+}
+
+// priceOfPlacesAt returns what a bill charges for the places of an event. Its other lines are fees, or a sum that
+// stands for tickets which were lost before a recovery.
+func (b Bill) priceOfPlacesAt(event string) (price int64) {
+	for i := range b {
+		l := &b[i]
+		isPlace := l.Category != "" && l.Category != restoredSum && !l.Kept
+		if isPlace && l.Event == event {
+			price += l.Quantity * l.Price
+		}
+	}
+	return price
 }
 
 // readOrder reads an order of a purchase from the cluster. If its event was deleted and a new event has that key, the

@@ -83,29 +83,38 @@ func (r *Repair) ReplaceTickets(ctx context.Context, with *Replacement, endInCop
 		if err != nil {
 			return err
 		}
-		who, err := f.sale.BuyerOf(p)
+		buyer, err := f.sale.BuyerOf(p)
 		if err != nil {
 			return err
 		}
 
 		// renameTickets and moveOwner change p at once, and return the functions that write those changes.
-		writes = append(writes, f.renameTickets(ctx, p), f.moveOwner(p), f.notifyOwner(p, who),
-			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) })
-
-		// If the payer gets less than it has paid for, or at other fees, its money waits for staff: doubt opens a case
-		// that holds it back. p.doubted is above 0 if the purchase has such a case already.
-		switch {
-		case id != f.Payer.ID || p.SoldAt == 0: // it has paid nothing
-		case len(f.LostPlaces) > 0:
-			lost := &orderhistory.Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(f.LostPlaces, ", ")}}
-			writes = append(writes, p.doubt(f.Began, whySeats),
-				func(tx *sql.Tx) error { return f.sale.History().Add(tx, p.ID, lost) })
-		case f.hasOtherFees() && p.doubted == 0:
-			writes = append(writes, p.doubt(f.Began, whyTotal))
-		}
+		writes = append(writes,
+			f.renameTickets(ctx, p),
+			f.moveOwner(p),
+			f.notifyOwner(p, buyer),
+			func(tx *sql.Tx) error { return redirectTransfers(ctx, tx, id, f.NewNames) },
+			f.holdBackMoney(p),
+		)
 	}
 
 	return f.sale.Store.Tx(store.InOrder(writes...))
+}
+
+// holdBackMoney returns the write that makes the payer's money wait for staff, if the payer gets less than it has paid
+// for, or at other fees. Otherwise, and for any other purchase, it returns nil.
+func (f *ticketRepair) holdBackMoney(p *Purchase) func(*sql.Tx) error {
+	switch {
+	case p.ID != f.Payer.ID || p.SoldAt == 0: // it has paid nothing
+		return nil
+	case len(f.LostPlaces) > 0:
+		lost := &orderhistory.Action{What: "Lost in a recovery: %s", Values: []any{strings.Join(f.LostPlaces, ", ")}}
+		return store.InOrder(p.doubt(f.Began, whySeats),
+			func(tx *sql.Tx) error { return f.sale.History().Add(tx, p.ID, lost) })
+	case f.hasOtherFees() && p.doubted == 0: // else a case holds its money back already
+		return p.doubt(f.Began, whyTotal)
+	}
+	return nil
 }
 
 // hasOtherFees reports whether the order was sold again with other fees than it had. Its buyer keeps the seats even so.
@@ -118,15 +127,7 @@ func (f *ticketRepair) hasOtherFees() bool {
 // moveOwner gives a purchase the family's present orders in place of the lost ones. It changes p at once, and returns
 // the function that writes the change and has the purchase settled again.
 func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
-	// List in p.lost each order of the copy that the family no longer has in the cluster. p.Reissued, the orders to
-	// which the purchase's tickets have moved for new barcodes, must not name such an order any more.
-	for _, t := range f.Tickets {
-		isKept := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
-		if part := (Part{Event: f.Event, Hold: t.Order}); !isKept && !p.HasLost(part) {
-			p.lost = append(p.lost, part)
-		}
-	}
-	p.Reissued = slices.DeleteFunc(p.Reissued, func(o NewOrder) bool { return p.HasLost(o.Part) })
+	f.noteLostOrders(p)
 
 	// The payer pays for the whole family. Any other owner has only its own orders.
 	own := OrderSet{}
@@ -148,17 +149,29 @@ func (f *ticketRepair) moveOwner(p *Purchase) func(*sql.Tx) error {
 		p.Currency = own[root].Currency
 	}
 
-	// The column told says that the buyer knows everything, so that settling mails no change (notifications.go).
+	// The column told says that the buyer knows everything, so that settling mails no change (notifiedState).
 	// notifyOwner sends the mails about the recovery.
 	settle := func(tx *sql.Tx) error { return SettleAgain(tx, p.ID) }
 	return store.InOrder(p.writeLines, settle, p.set(`lost = $2, reissued = $3, told = $4`,
 		asJSON{p.lost}, asJSON{p.Reissued}, asJSON{notifiedState{IsAll: true}}))
 }
 
+// noteLostOrders lists in p.lost each order of the copy that the family no longer has in the cluster. It takes such
+// orders out of p.Reissued, the orders to which the purchase's tickets have moved for new barcodes.
+func (f *ticketRepair) noteLostOrders(p *Purchase) {
+	for _, t := range f.Tickets {
+		exists := slices.ContainsFunc(f.Orders, func(o *client.Order) bool { return o.Order == t.Order })
+		if part := (Part{Event: f.Event, Hold: t.Order}); !exists && !p.HasLost(part) {
+			p.lost = append(p.lost, part)
+		}
+	}
+	p.Reissued = slices.DeleteFunc(p.Reissued, func(o NewOrder) bool { return p.HasLost(o.Part) })
+}
+
 // lineFor returns the line of a purchase that has an order. If none has it, the order replaces a lost order in its
 // line, or else gets a new line.
 func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
-	if l := p.LineOf(order.Hold + "-"); l != nil { // each ticket's name begins with its order and a dash
+	if l := p.lineOfOrder(order.Hold); l != nil {
 		return l
 	}
 
@@ -210,16 +223,16 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 		if err != nil {
 			return err
 		}
-		for about, given := range answers {
-			name := f.NewNames[about.Ticket]
+		for oldSubject, given := range answers {
+			name := f.NewNames[oldSubject.Ticket]
 			if name == "" {
 				continue
 			}
-			if err := deleteAnswers(tx, about); err != nil {
+			if err := deleteAnswers(tx, oldSubject); err != nil {
 				return err
 			}
-			subject := AnswerSubject{Purchase: p.ID, Event: f.Event, Ticket: name}
-			if err := f.sale.writeAnswers(tx, subject, given); err != nil {
+			newSubject := AnswerSubject{Purchase: p.ID, Event: f.Event, Ticket: name}
+			if err := f.sale.writeAnswers(tx, newSubject, given); err != nil {
 				return err
 			}
 		}
@@ -275,8 +288,8 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 
 	for old, name := range f.NewNames {
 		// A card is named after the family's first order, whoever has its ticket now.
-		name = f.Resold + "-" + TicketNumber(name)
-		card, err := codes.Rename(tx, f.Payer.ID, f.Root+"-"+TicketNumber(old), name)
+		newTicket := ticketName(f.Resold, TicketNumber(name))
+		card, err := codes.Rename(tx, f.Payer.ID, ticketName(f.Root, TicketNumber(old)), newTicket)
 		if errors.Is(err, ErrNotFound) { // it is not issued yet
 			continue
 		}
@@ -284,37 +297,46 @@ func (f *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 			return err
 		}
 
-		// Find the payments that were made with the card. They have its ID in the column till.
-		//
-		// In a rare case they have another ID, ticketCard, which follows from the new ticket's name. If the backup is
-		// from before an earlier recovery, it knew no card for the new ticket. The restored payments then name an ID
-		// that no card has, and were never taken off a balance. The loop charges them to the real card.
-		const noSeed = "" // only a card that replaces another has a seed
-		ticketCard := codes.IDOfTicket(f.sale.Store.Keys, name, noSeed)
-		paid, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card, ticketCard)
-		if err != nil {
+		if err := f.followCardPayments(ctx, tx, card, newTicket); err != nil {
 			return err
 		}
-		for _, m := range paid {
-			if m.tillColumn() != card {
-				if _, err := codes.Charge(tx, card, m.Amount); err != nil {
-					return err
-				}
-				_, err := tx.Exec(`update payments set till = $2 where payment = $1 and means = 'gift'`, m.ID, card)
-				if err != nil {
-					return err
-				}
-			}
-			if err := SettleAgain(tx, m.Purchase); err != nil {
+	}
+	return nil
+}
+
+// followCardPayments has the purchases settled again that a gift card has paid for, after the card has got a new
+// ticket. Their payments have the card's ID in the column till.
+//
+// In a rare case they have another ID, which follows from the new ticket's name. If the backup is from before an
+// earlier recovery, it knew no card for the new ticket. The restored payments then name an ID that no card has, and
+// were never taken off a balance. They are charged to the real card now.
+func (f *ticketRepair) followCardPayments(ctx context.Context, tx *sql.Tx, card, newTicket string) error {
+	const noSeed = "" // only a card that replaces another has a seed
+	idFromTicket := codes.IDOfTicket(f.sale.Store.Keys, newTicket, noSeed)
+	payments, err := readPayments(ctx, tx, `till in ($1, $2) and till != ''`, card, idFromTicket)
+	if err != nil {
+		return err
+	}
+
+	for _, m := range payments {
+		if m.tillColumn() != card {
+			if _, err := codes.Charge(tx, card, m.Amount); err != nil {
 				return err
 			}
+			_, err := tx.Exec(`update payments set till = $2 where payment = $1 and means = 'gift'`, m.ID, card)
+			if err != nil {
+				return err
+			}
+		}
+		if err := SettleAgain(tx, m.Purchase); err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
 // notifyOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
-func (f *ticketRepair) notifyOwner(p *Purchase, who Person) func(*sql.Tx) error {
+func (f *ticketRepair) notifyOwner(p *Purchase, buyer Person) func(*sql.Tx) error {
 	// The mail's name has no ticket, so an owner of several tickets gets each mail once.
 	mail := func(template string) func(*sql.Tx) error {
 		return func(tx *sql.Tx) error {
@@ -330,7 +352,7 @@ func (f *ticketRepair) notifyOwner(p *Purchase, who Person) func(*sql.Tx) error 
 			writes = append(writes, mail(MailLost))
 		case p.HidesCodes() || f.kinds[f.Event] != "":
 			// The old barcode was never shown, or is of a gift card or donation.
-		case who.Mail == "":
+		case buyer.Mail == "":
 			writes = append(writes, f.openCase(p, "tickets", whyNoAddress))
 		default:
 			writes = append(writes, mail(MailReplaced))
