@@ -53,7 +53,7 @@ func (t *purchaseTotals) due() int64 {
 // post brings the purchase's postings up to date, at the end of settling. invoice is the invoice or credit note that
 // settling has written, or nil. The entry gets its time, by which [journal.Lines] finds it.
 func (l *ledger) post(tx *sql.Tx, invoice *Invoice) error {
-	sold := l.p.settling // the orders that settling has read, with their present bill
+	sold := l.p.justReadOrders // the orders that settling has read, with their present bill
 
 	// This settling gives three sums back that are not among the Payments yet: to gift cards, to blocked gift cards,
 	// and to the purchase whose credit has paid for an exchange.

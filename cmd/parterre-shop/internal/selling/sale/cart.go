@@ -35,7 +35,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 	}
 
 	places := p.addUp(held)
-	refused, why, err := s.judge(ctx, p, places)
+	refused, why, err := s.checkPlaces(ctx, p, places)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -67,7 +67,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 			p.dates(), p.Worth, p.Credit),
 	}
 	if p.IsReserved() {
-		next = p.rest(next) // shortens the wait, so that the reservation is checked again before its holds end
+		next = p.shortenWait(next) // shortens the wait, so that the reservation is checked again before its holds end
 	}
 	return next, nil
 }
@@ -81,7 +81,7 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 
 	for _, l := range p.Lines {
 		l.Total = 0
-		l.Discount = l.Price() - worth(placesOf(held[l])) // the line has the list prices, and its holds the reduced ones
+		l.Discount = l.Price() - sumOfPrices(placesOf(held[l])) // the line has the list prices, and its holds the reduced ones
 
 		for i := range held[l] {
 			h := &held[l][i]

@@ -9,18 +9,18 @@ import (
 )
 
 // The seat map in a buyer's browser has a token with which it can change its hold in the core, until that hold is sold.
-// So the shop cannot trust a hold, and calls judge twice: on the holds before the buyer sees the cart (fillCart), and
-// on the orders before it takes the money (the step Settle, with asSold).
+// So the shop cannot trust a hold, and calls checkPlaces twice: on the holds before the buyer sees the cart (fillCart),
+// and on the orders before it takes the money (the step Settle, with asSold).
 //
 // A Part names one hold, and later its order: a line has one, and a season has one for each of its events. The Bill is
 // what the cart charges, as quantities and prices for each event, category and ticket type.
 
-// judge returns a line whose places the buyer may not have, and why; nil = there is none. inCore has the places that
-// the core has for the parts of the purchase. A part that inCore lacks is not compared.
+// checkPlaces returns a line whose places the buyer may not have, and why; nil = there is none. inCore has the places
+// that the core has for the parts of the purchase. A part that inCore lacks is not compared.
 //
 // The core does not tell the allotment of a place. A line whose token or request reaches an allotment says so in its
 // Choice, and the right to it is then needed for every place of that line.
-func (s *Sale) judge(ctx context.Context, p *Purchase, inCore map[Part][]client.Place) (_ *Line, why string, _ error) {
+func (s *Sale) checkPlaces(ctx context.Context, p *Purchase, inCore map[Part][]client.Place) (_ *Line, why string, _ error) {
 	hasBill := slices.ContainsFunc(p.Bill, func(l BillLine) bool { return l.Quantity > 0 })
 	if !hasBill { // the purchase was rebuilt from its payment, so there is nothing to compare with
 		return nil, "", nil
@@ -40,7 +40,7 @@ func (s *Sale) judge(ctx context.Context, p *Purchase, inCore map[Part][]client.
 	}
 
 	// If the cart is an exchange, it must still be allowed to replace the old tickets.
-	_, why, err = s.judgeExchange(ctx, p)
+	_, why, err = s.checkExchange(ctx, p)
 	if err != nil {
 		return nil, "", err
 	}
@@ -83,7 +83,7 @@ func (l *Line) allowsPlaces(bill Bill, event string, places []client.Place) bool
 // matchesPlaces reports whether the core has the seats, tables and quantities that the line expects. In an ordinary
 // line, each single place must also have the expected type and price.
 func (l *Line) matchesPlaces(actual, expected []client.Place) bool {
-	if !samePlaces(labels(actual), labels(expected)) {
+	if !samePlaces(withoutFares(actual), withoutFares(expected)) {
 		return false
 	}
 	if l.IsExtra || l.IsSeason() { // their prices are compared only with the bill
@@ -92,9 +92,9 @@ func (l *Line) matchesPlaces(actual, expected []client.Place) bool {
 	return samePlaces(merged(actual), expected)
 }
 
-// asSold returns the places that each part had when it was sold, for judge. These include tickets that were cancelled
-// or passed on since. It leaves out an order to which the box office has given other places or fares: buyers cannot do
-// that.
+// asSold returns the places that each part had when it was sold, for checkPlaces. These include tickets that were
+// cancelled or passed on since. It leaves out an order to which the box office has given other places or fares: buyers
+// cannot do that.
 func (s *soldOrders) asSold(p *Purchase) map[Part][]client.Place {
 	places := map[Part][]client.Place{}
 	for _, o := range s.orders {

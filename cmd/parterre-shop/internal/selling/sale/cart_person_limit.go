@@ -23,7 +23,7 @@ import (
 // The limit is checked at three moments. Each time, limitsOf finds the limits, and checkLimits counts:
 //
 //   - CheckLimit warns the buyer at the checkout, and knows only the mailbox.
-//   - admit decides, just before the step Confirm. For an exchange it runs again before the old tickets are cancelled.
+//   - enforcePersonLimits decides, just before the step Confirm. For an exchange it runs again before the old tickets are cancelled.
 //   - limitCorrection checks the new mailbox when the address of a sold purchase is corrected.
 //
 // The table counted_as has the identities that a purchase has been counted against. So the purchase still counts for a
@@ -121,13 +121,14 @@ func (s *Sale) CheckLimit(ctx context.Context, p *Purchase, address string) erro
 	return p.checkLimits(ctx, s.Store, limits, []identity{s.mailboxOf(address)})
 }
 
-// admit checks the limits before a purchase is sold. next is the step with which the caller wants to go on, and card is
-// the card that pays, or "". If a limit would be exceeded, admit returns the step that undoes the purchase instead.
+// enforcePersonLimits checks the limits before a purchase is sold. next is the step with which the caller wants to go
+// on, and card is the card that pays, or "". If a limit would be exceeded, enforcePersonLimits returns the step that
+// undoes the purchase instead.
 //
 // It counts twice, since two purchases of one person may be here at the same time. The first count decides. The second
 // is made in the transaction that writes next, under a lock for each mailbox and card. If the other purchase was
 // faster, that transaction fails. The step is then repeated, and its first count refuses.
-func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
+func (s *Sale) enforcePersonLimits(ctx context.Context, p *Purchase, card string, next jobs.Next) (jobs.Next, error) {
 	limits, err := s.limitsOf(ctx, p)
 	if err != nil {
 		return next, err
@@ -156,7 +157,8 @@ func (s *Sale) admit(ctx context.Context, p *Purchase, card string, next jobs.Ne
 	return next, nil
 }
 
-// recountLocked makes the second count of admit. It locks the purchase's identities, and notes them in counted_as.
+// recountLocked makes the second count of enforcePersonLimits. It locks the purchase's identities, and notes them in
+// counted_as.
 func (s *Sale) recountLocked(ctx context.Context, tx *sql.Tx, p *Purchase, card string, limits []personLimit) error {
 	identities, err := p.identities(ctx, tx, card) // the buyer may have corrected the address since the first count
 	if err != nil {

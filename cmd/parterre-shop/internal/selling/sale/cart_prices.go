@@ -80,8 +80,9 @@ func merged(places []client.Place) (all []client.Place) {
 	return all
 }
 
-// labels works like merged, but keeps only the seat, table, area and quantity of each entry, and no type or price.
-func labels(places []client.Place) (all []client.Place) {
+// withoutFares works like merged, but keeps only the seat, table, area and quantity of each entry, and no type or
+// price.
+func withoutFares(places []client.Place) (all []client.Place) {
 	for _, at := range places {
 		all = AddPlace(all, client.Place{Seat: at.Seat, Table: at.Table, Area: at.Area, Quantity: at.Quantity})
 	}
@@ -103,8 +104,8 @@ func AddPlace(places []client.Place, place client.Place) []client.Place {
 	return append(places, place)
 }
 
-// worth returns the sum of the prices of places.
-func worth(places []client.Place) (sum int64) {
+// sumOfPrices returns the sum of the prices of places.
+func sumOfPrices(places []client.Place) (sum int64) {
 	for i := range places {
 		sum += places[i].Price * int64(max(1, places[i].Quantity))
 	}
@@ -118,11 +119,11 @@ func samePlaces(a, b []client.Place) bool {
 
 // isAmong reports whether each place is one of the known places. Ticket types and prices do not count.
 func isAmong(places, known []client.Place) bool {
-	known = labels(known)
+	known = withoutFares(known)
 	isMissing := func(place client.Place) bool {
 		return !slices.ContainsFunc(known, func(o client.Place) bool {
 			return o.Seat == place.Seat && o.Table == place.Table && o.Area == place.Area && o.Quantity >= place.Quantity
 		})
 	}
-	return !slices.ContainsFunc(labels(places), isMissing)
+	return !slices.ContainsFunc(withoutFares(places), isMissing)
 }

@@ -39,8 +39,8 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 	// s.of has each line's orders. s.over lists the events that the core has deleted. Their orders cannot be read, so
 	// the stored bill says whether they have tickets.
 	hasTickets := func(l *Line) bool {
-		return slices.ContainsFunc(s.of[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
-			(slices.Contains(s.over, l.Event) && p.Bill.hasPlacesOf(l.Event))
+		return slices.ContainsFunc(s.byLine[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
+			(slices.Contains(s.deletedEvents, l.Event) && p.Bill.hasPlacesOf(l.Event))
 	}
 	if !p.sharesFee(s.kinds, hasTickets) {
 		return nil
@@ -48,10 +48,10 @@ func (s *soldOrders) sharedFee(p *Purchase) Bill {
 
 	// Find the line that bore the fee, and has no tickets left.
 	for _, l := range p.Lines {
-		if !l.mayBearFee() || hasTickets(l) || slices.Contains(s.over, l.Event) {
+		if !l.mayBearFee() || hasTickets(l) || slices.Contains(s.deletedEvents, l.Event) {
 			continue
 		}
-		if fee := p.Bill.orderFeeOf(l.Event, s.of[l]); fee != nil {
+		if fee := p.Bill.orderFeeOf(l.Event, s.byLine[l]); fee != nil {
 			return fee
 		}
 	}
@@ -152,7 +152,7 @@ func (s *Sale) wasEndedByLegacyExchange(ctx context.Context, p *Purchase, part P
 	if err != nil {
 		return false, err
 	}
-	if !isReleasedKey(request.Exchanged) || p.HasLost(part) {
+	if !isLegacyKey(request.Exchanged) || p.HasLost(part) {
 		return false, nil
 	}
 

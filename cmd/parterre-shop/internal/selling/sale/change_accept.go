@@ -117,6 +117,6 @@ func (s *Sale) beginRefund(ctx context.Context, pl *Plan, row rowState, action *
 			}
 		}
 
-		return pl.old.set(`cancelling = $2, accepted = $3`, asJSON{pl.Names()}, asJSON{accepted})(tx)
+		return pl.owner.set(`cancelling = $2, accepted = $3`, asJSON{pl.Names()}, asJSON{accepted})(tx)
 	})
 }

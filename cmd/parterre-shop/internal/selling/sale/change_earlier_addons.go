@@ -76,7 +76,7 @@ func (s *Sale) planEarlier(ctx context.Context, pl *Plan) error {
 		return nil
 	}
 
-	all, err := s.earlierPurchases(ctx, pl.old)
+	all, err := s.earlierPurchases(ctx, pl.owner)
 	if err != nil {
 		return err
 	}
@@ -147,7 +147,7 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 	}
 
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from people where purchase = $1
-		and mail_hash = (select mail_hash from people where purchase = $2))`, p.ID, pl.old.ID).Scan(&may)
+		and mail_hash = (select mail_hash from people where purchase = $2))`, p.ID, pl.owner.ID).Scan(&may)
 	return may, err
 }
 
@@ -210,7 +210,7 @@ func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.
 	later := p // the exchange that has replaced the earlier purchase, and knows its payer
 	for _, earlier := range all {
 		// ending has the earlier purchase's orders of which the refund cancels a ticket.
-		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.own(p.Cancelling)) == 0 })
+		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.ticketsAmong(p.Cancelling)) == 0 })
 		if len(ending) > 0 {
 			payer := later.CreditFrom()
 			openCases, err := s.cancelOtherOrders(ctx, p, earlier.ID, ending)

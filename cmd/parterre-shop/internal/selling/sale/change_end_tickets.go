@@ -45,7 +45,7 @@ func (s *Sale) cancel(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	}
 
 	for _, part := range p.Parts() {
-		if err := s.cancelWhatIsAllowed(ctx, part, part.own(p.Cancelling), respectCheckIn); err != nil {
+		if err := s.cancelWhatIsAllowed(ctx, part, part.ticketsAmong(p.Cancelling), respectCheckIn); err != nil {
 			return jobs.Next{}, err
 		}
 	}
@@ -84,7 +84,7 @@ func (s *Sale) cancelAsPlanned(ctx context.Context, p *Purchase) (jobs.Next, err
 	first := p.accepted.First
 	others := slices.DeleteFunc(p.Parts(), func(part Part) bool { return part == first })
 
-	_, err := s.cancelFirst(ctx, p.accepted, first.own(p.Cancelling))
+	_, err := s.cancelFirst(ctx, p.accepted, first.ticketsAmong(p.Cancelling))
 	if IsRefusal(err) { // nothing has changed, so the history must not tell of a refund
 		if err := s.History().Withdraw(p.accepted.Action); err != nil {
 			return jobs.Next{}, err
@@ -118,7 +118,7 @@ func (s *Sale) cancelOtherOrders(
 	ctx context.Context, p *Purchase, owner string, parts []Part,
 ) (openCases func(*sql.Tx) error, _ error) {
 	for _, part := range parts {
-		tickets := part.own(p.Cancelling)
+		tickets := part.ticketsAmong(p.Cancelling)
 		if len(tickets) == 0 {
 			continue
 		}
@@ -130,7 +130,7 @@ func (s *Sale) cancelOtherOrders(
 		if err != nil {
 			return nil, err
 		}
-		openCases = store.InOrder(openCases, unfinished(owner, ToRefund, part.Event, stayed))
+		openCases = store.InOrder(openCases, openUnfinishedCase(owner, ToRefund, part.Event, stayed))
 	}
 	return openCases, nil
 }
@@ -138,7 +138,7 @@ func (s *Sale) cancelOtherOrders(
 // refundsSeveralOrders reports whether p has a plan with tickets in more than one order. It needs p.accepted, which the
 // step Cancel reads.
 func (p *Purchase) refundsSeveralOrders() bool {
-	return p.accepted != nil && len(p.accepted.First.own(p.Cancelling)) < len(p.Cancelling)
+	return p.accepted != nil && len(p.accepted.First.ticketsAmong(p.Cancelling)) < len(p.Cancelling)
 }
 
 // uncancelledPlaces returns the places of those tickets of an order that are not cancelled.

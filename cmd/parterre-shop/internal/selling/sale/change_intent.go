@@ -61,7 +61,7 @@ func isDenied(err error) bool { return IsRefusal(err) || client.CodeOf(err) == c
 func (s *Sale) replaceTickets(ctx context.Context, pl *Plan, c Consent) error {
 	ctx = context.WithoutCancel(ctx) // a browser that leaves must not stop it halfway
 
-	in := intent{Regular: pl.regular, Owner: pl.old.ID, Action: rand.Text()}
+	in := intent{Regular: pl.regular, Owner: pl.owner.ID, Action: rand.Text()}
 	if pl.Request.Kind == ToOtherSeats {
 		in.Seats = pl.seatMoves()
 	} else {
@@ -303,7 +303,7 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 		if err != nil {
 			return jobs.Next{}, err
 		}
-		write = store.InOrder(write, unfinished(in.Owner, kind, c.order().Event, stayed))
+		write = store.InOrder(write, openUnfinishedCase(in.Owner, kind, c.order().Event, stayed))
 	}
 	return jobs.Next{Step: step, Write: write}, nil
 }

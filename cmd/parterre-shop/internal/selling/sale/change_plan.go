@@ -30,17 +30,17 @@ import (
 
 // planState is what a plan has read, and what the steps need to carry it out.
 type planState struct {
-	// old owns the tickets, and payer has paid for them. They differ after a transfer.
-	old, payer *Purchase
-	events     *eventCache
-	families   orderFamilies // the payer's orders as they are now
-	valid      []Ticket      // the valid tickets, from which the request chooses
-	endings    []ending      // what changes in each order; the order that decides comes first
-	funding    fundingChain  // the payer's money, and that of earlier purchases whose exchanged tickets paid for it
+	// owner owns the tickets, and payer has paid for them. They differ after a transfer.
+	owner, payer *Purchase
+	events       *eventCache
+	families     orderFamilies // the payer's orders as they are now
+	valid        []Ticket      // the valid tickets, from which the request chooses
+	endings      []ending      // what changes in each order; the order that decides comes first
+	funding      fundingChain  // the payer's money, and that of earlier purchases whose exchanged tickets paid for it
 	replacements
-	key        string // see [Plan.Key]
-	isReleased bool   // it is an exchange that release 0.4.0 or an earlier one began, and keeps the old rules
-	lacksScans bool   // the copy has not caught up in time, so the newest scans may be missing
+	key            string // see [Plan.Key]
+	hasLegacyRules bool   // it is an exchange that release 0.4.0 or an earlier one began, and keeps the old rules
+	lacksScans     bool   // the copy has not caught up in time, so the newest scans may be missing
 }
 
 // Plan returns what a change request would do with the tickets of a purchase and with its money. It changes nothing. A
@@ -93,11 +93,11 @@ func (s *Sale) Plan(ctx context.Context, p *Purchase, request ChangeRequest) (*P
 // beginPlan reads the orders, and returns a plan with the ticked tickets.
 func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest) (pl *Plan, err error) {
 	pl = &Plan{Request: request, Currency: p.Currency, Becomes: map[string]Ticket{}}
-	pl.old = p
-	pl.isReleased = request.BeganMillis > 0 && isReleasedKey(request.Key)
+	pl.owner = p
+	pl.hasLegacyRules = request.BeganMillis > 0 && isLegacyKey(request.Key)
 
 	pl.payer = p
-	for pl.payer.Payer != "" && !pl.isReleased { // the tickets may have been passed on several times
+	for pl.payer.Payer != "" && !pl.hasLegacyRules { // the tickets may have been passed on several times
 		if pl.payer, err = s.Find(ctx, pl.payer.Payer); err != nil {
 			return nil, err
 		}
@@ -121,13 +121,13 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 // readValid fills pl.valid with the tickets that pl.old owns according to the core, order by order, and by their places
 // within each order. For a cancelled performance it includes those that were passed on, since they end, too.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
-	copied, err := s.Tickets(ctx, pl.old)
+	copied, err := s.Tickets(ctx, pl.owner)
 	if err != nil {
 		return err
 	}
 
 	for _, o := range pl.families.orders() {
-		if !pl.old.Owns(o) && pl.Request.Kind != ToCancelDate {
+		if !pl.owner.Owns(o) && pl.Request.Kind != ToCancelDate {
 			continue
 		}
 

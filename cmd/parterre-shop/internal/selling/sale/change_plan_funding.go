@@ -96,8 +96,8 @@ func (s *Sale) refreshCosts(ctx context.Context, earlier fundingChain) error {
 func (source fundingSource) addToSplit(split *RefundSplit, amount int64) (toCredit int64) {
 	// The amount lowers the cost, so more money exceeds the cost. The difference is what goes back in each way. The
 	// lower cost may be below 0: in the example of fundingChain, A costs 0 and gets a credit of 60 back.
-	before := source.beyond(source.cost)
-	after := source.beyond(source.cost - amount - source.addOns)
+	before := source.surplusOver(source.cost)
+	after := source.surplusOver(source.cost - amount - source.addOns)
 	split.add(before, after, source.purchase)
 	return after.toCredit - before.toCredit
 }

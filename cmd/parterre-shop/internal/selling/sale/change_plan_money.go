@@ -62,8 +62,8 @@ func (pl *Plan) setSums(costBefore, costAfter int64) {
 	pl.Back = pl.RefundSplitOf(pl.Worth)
 	pl.OwesLess = max(0, costBefore-costAfter-pl.Worth)
 	pl.ToPay = max(0, costAfter-max(costBefore, payerMoney.covered)) // only what the change adds, without an older debt
-	pl.ToGiveBack = payerMoney.beyond(costAfter).giveBack
-	pl.IsHeld = pl.Worth > 0 && (pl.payer.isSettledByHand || pl.payer.IsDoubted())
+	pl.ToGiveBack = payerMoney.surplusOver(costAfter).byHand
+	pl.IsHeld = pl.Worth > 0 && (pl.payer.isHandledByStaff || pl.payer.IsDoubted())
 }
 
 // costsBeforeAndAfter returns what the payer's orders cost before and after the plan. It also fills pl.endings and
@@ -89,7 +89,7 @@ func (s *Sale) keepsSharedFee(ctx context.Context, pl *Plan) (bool, error) {
 	switch {
 	case wasCredited: // such an exchange has taken the fee before
 		return false, nil
-	case pl.isReleased: // this plan is such an exchange
+	case pl.hasLegacyRules: // this plan is such an exchange
 		return keptAlready != nil, nil
 	}
 	return true, nil
@@ -135,7 +135,7 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 			after = costOfPreview()
 
 			e := ending{Part: Part{o.Event, o.Order}, line: family.line, version: o.Version, tickets: tickets}
-			e.prices = worth(o.Places) - worth(changed.Places) // the function worth only adds prices up
+			e.prices = sumOfPrices(o.Places) - sumOfPrices(changed.Places) // the function worth only adds prices up
 			e.fees = previousTotal - after.total - e.prices
 			pl.Fees += e.fees
 			pl.endings = append(pl.endings, e)
@@ -164,18 +164,18 @@ func (pl *Plan) previewOrder(o *client.Order) *client.Order {
 // and so are taken from the stored bill: deleted events, the spent parts of cancelled gift cards, and a sum that a
 // recovery wrote in place of lost lines (restoredSum).
 func (families orderFamilies) addUp(bill Bill, kinds eventKinds) *soldOrders {
-	cost := &soldOrders{kinds: kinds, of: map[*Line][]*client.Order{}}
+	cost := &soldOrders{kinds: kinds, byLine: map[*Line][]*client.Order{}}
 	for _, family := range families {
 		if family.isDeleted {
-			cost.remember(bill, family.event) // adds all of the event's lines from the bill
+			cost.addFromStoredBill(bill, family.event) // adds all of the event's lines from the bill
 		}
 		cost.add(family.orders)
-		cost.of[family.line] = append(cost.of[family.line], family.orders...)
+		cost.byLine[family.line] = append(cost.byLine[family.line], family.orders...)
 	}
 
 	for _, l := range bill {
 		isInNoOrder := kinds.isSpentOfCard(&l) || l.Category == restoredSum
-		isOfDeletedEvent := slices.Contains(cost.over, l.Event)
+		isOfDeletedEvent := slices.Contains(cost.deletedEvents, l.Event)
 		if isInNoOrder && !isOfDeletedEvent {
 			cost.total += l.Quantity * l.Price
 		}

@@ -65,12 +65,12 @@ func (pl *Plan) rightTo(t Ticket) Right {
 func (s *Sale) planTransfer(ctx context.Context, pl *Plan) error {
 	// HidesCodes means that the tickets' barcodes are withheld for an unpaid invoice. ErrUnpaid replaces any obstacle
 	// that was found before.
-	if pl.old.HidesCodes() || pl.old.SoldAt == 0 { // an order that is not settled may still be undone
+	if pl.owner.HidesCodes() || pl.owner.SoldAt == 0 { // an order that is not settled may still be undone
 		pl.Obstacles = []Obstacle{{Why: ErrUnpaid}}
 	}
 
 	if !pl.Request.ByStaff {
-		err := s.checkUnbound(ctx, pl.old, pl.Names())
+		err := s.checkUnbound(ctx, pl.owner, pl.Names())
 		if errors.Is(err, ErrBound) {
 			pl.refuse(ErrBound)
 		} else if err != nil {
@@ -105,7 +105,7 @@ func (pl *Plan) refuseCalledOff(ctx context.Context) error {
 // refuseCards adds an obstacle for each gift card among the plan's tickets that must stay with the purchase. A card
 // is never passed on. For other changes, whyCardStays decides: a card stays if it was used, for example.
 func (s *Sale) refuseCards(ctx context.Context, pl *Plan) error {
-	cards, err := codes.BoughtBy(ctx, s.Store, pl.old.ID)
+	cards, err := codes.BoughtBy(ctx, s.Store, pl.owner.ID)
 	if err != nil {
 		return err
 	}

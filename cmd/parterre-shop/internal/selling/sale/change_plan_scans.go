@@ -15,7 +15,7 @@ import (
 func (s *Sale) refuseScanned(ctx context.Context, pl *Plan) error {
 	switch {
 	case !pl.Request.ByStaff:
-		used, err := s.usedTickets(ctx, pl.old)
+		used, err := s.usedTickets(ctx, pl.owner)
 		if err != nil {
 			return err
 		}

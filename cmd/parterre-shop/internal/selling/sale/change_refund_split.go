@@ -6,8 +6,8 @@ type RefundSplit struct {
 	AtTill, ByBank          int64 // staff hand it out, or transfer it
 	// TooOld was paid by a method that takes no refunds any more. Staff transfer it to an account that the buyer names.
 	TooOld int64
-	// Blocked was paid with gift cards that are blocked for fraud, and goes to nobody. Undecided was paid with cards that
-	// are blocked without a reason, and staff decide about it. Neither counts in the total.
+	// Blocked was paid with gift cards that are blocked for fraud, and goes to nobody. Undecided was paid with cards
+	// that are blocked without a reason, and staff decide about it. Neither counts in the total.
 	Blocked, Undecided int64
 }
 
@@ -31,9 +31,9 @@ func (split *RefundSplit) add(before, after surplus, p *Purchase) {
 	split.Blocked += after.blocked - before.blocked
 	split.Undecided += undecided
 
-	// giveBack includes the undecided money, which is counted above. Of the rest, staff transfer as much as came by
+	// byHand includes the undecided money, which is counted above. Of the rest, staff transfer as much as came by
 	// bank, and hand out the remainder at a till.
-	byHand := after.giveBack - before.giveBack - undecided
+	byHand := after.byHand - before.byHand - undecided
 	byBank := min(byHand, max(0, p.Payments.By(Bank)))
 	split.ByBank += byBank
 	split.AtTill += byHand - byBank

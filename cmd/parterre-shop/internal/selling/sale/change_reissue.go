@@ -44,7 +44,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return err
 		}
 		err := p.set(`reissued = $2, old_codes = $3, lines = $4, code_tickets = $5`,
-			asJSON{p.Reissued}, postponed, asJSON{p.Lines}, asJSON{p.codeTickets})(tx)
+			asJSON{p.Reissued}, postponed, asJSON{p.Lines}, asJSON{p.assignedUses})(tx)
 		if err != nil {
 			return err
 		}

@@ -56,7 +56,7 @@ func (s *Sale) resultOf(ctx context.Context, pl *Plan, carrier string) (*Result,
 // explainRefusal returns a new plan, which shows why the core has refused a change, and the error for the user. reason
 // is what the refused step has stored in its purchase.
 func (s *Sale) explainRefusal(ctx context.Context, refused *Plan, reason string) (*Result, error) {
-	pl, err := s.Plan(ctx, refused.old, refused.Request)
+	pl, err := s.Plan(ctx, refused.owner, refused.Request)
 	if err != nil {
 		return nil, err
 	}
@@ -115,7 +115,7 @@ func (s *Sale) readMovedMoney(ctx context.Context, r *Result) error {
 
 	// If the tickets were passed on, the money is another purchase's. Follow would have it settled a moment later,
 	// which is too late for the result.
-	if pl.payer != pl.old {
+	if pl.payer != pl.owner {
 		if err := s.Store.Tx(func(tx *sql.Tx) error { return SettleAgain(tx, pl.Payer) }); err != nil {
 			return err
 		}

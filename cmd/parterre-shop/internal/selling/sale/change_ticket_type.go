@@ -105,7 +105,7 @@ func (s *Sale) offerTypes(ctx context.Context, pl *Plan) (map[string][]TypeOffer
 func (pl *Plan) usesPromoCode(t Ticket) bool {
 	l := pl.soldIn(t)
 	return l.IsCoded && pl.payer.CodeUses > 0 &&
-		slices.Contains(pl.payer.codedTickets(l, pl.families.of(l)), l.useOf(t.Name))
+		slices.Contains(pl.payer.usesOfValidTickets(l, pl.families.of(l)), l.useOf(t.Name))
 }
 
 // categoryNow returns the category that a ticket's place has today. With live prices, a seat's category may have
@@ -145,7 +145,7 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 
 		offer := offers[t.Name][at]
 		// After a transfer, pl.old owns the ticket. The payer would owe the difference, and not the owner.
-		if offer.Price > t.Price && pl.old != pl.payer {
+		if offer.Price > t.Price && pl.owner != pl.payer {
 			pl.refuse(ErrDearerType, t)
 			continue
 		}
@@ -165,7 +165,7 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 // noteNewFees notes the fees per order that the core charges when an order of free tickets gets its first price.
 func (pl *Plan) noteNewFees(ctx context.Context, next Ticket) error {
 	l, o := pl.families.find(next.Name)
-	hadPrice := worth(EverSold(o)) > 0 ||
+	hadPrice := sumOfPrices(EverSold(o)) > 0 ||
 		slices.ContainsFunc(o.Repriced, func(former client.RepricedPlace) bool { return former.Price > 0 })
 	if next.Price == 0 || hadPrice || l.NoFee || !pl.families.paysOrderFees(l, o) {
 		return nil

@@ -30,7 +30,7 @@ import (
 
 // beginTransfer stores the purchase of the new owner of a plan's tickets, and runs its steps.
 func (s *Sale) beginTransfer(ctx context.Context, pl *Plan, c Consent) error {
-	giver := pl.old
+	giver := pl.owner
 	p := pl.newOwnersPurchase(c)
 
 	return s.change(ctx, p.ID, func(tx *sql.Tx) error {
@@ -71,7 +71,7 @@ func (s *Sale) beginTransfer(ctx context.Context, pl *Plan, c Consent) error {
 
 // newOwnersPurchase returns the purchase that a transfer begins.
 func (pl *Plan) newOwnersPurchase(c Consent) *Purchase {
-	giver := pl.old
+	giver := pl.owner
 	p := &Purchase{ID: c.NewID, Language: cmp.Or(c.Language, giver.Language), Payer: giver.ID}
 
 	// pl.endings has the plan's tickets order by order, with the order that decides first. Take keeps that sequence.
@@ -82,7 +82,7 @@ func (pl *Plan) newOwnersPurchase(c Consent) *Purchase {
 	// A line names the giver's order until takeOver replaces it with the new order.
 	for _, l := range giver.Lines {
 		for _, part := range giver.PartsOf(l) {
-			if len(part.own(p.Request.Take)) == 0 {
+			if len(part.ticketsAmong(p.Request.Take)) == 0 {
 				continue
 			}
 			isExtra := l.IsExtra && len(p.Lines) > 0 // a purchase's first line is never an extra
@@ -123,13 +123,13 @@ func (s *Sale) takeOver(ctx context.Context, p *Purchase) (jobs.Next, error) {
 
 		// A later order is refused, or a call before a crash has taken only some of its tickets. Take what can be had,
 		// and open a case about the places that stay with the giver.
-		isIncomplete := o == nil || len(o.Places) < len(from.own(p.Request.Take))
+		isIncomplete := o == nil || len(o.Places) < len(from.ticketsAmong(p.Request.Take))
 		if !decides && isIncomplete {
 			var stayed []string
 			if o, stayed, err = s.takeTheRest(ctx, p, from, o); err != nil {
 				return jobs.Next{}, err
 			}
-			write = store.InOrder(write, unfinished(p.Payer, ToTransfer, from.Event, stayed))
+			write = store.InOrder(write, openUnfinishedCase(p.Payer, ToTransfer, from.Event, stayed))
 		}
 		if o == nil {
 			continue
@@ -172,7 +172,7 @@ func (p *Purchase) linesInTakingOrder() []*Line {
 // takePart splits the transfer's tickets off the giver's order from, and returns their new order. It returns nil if the
 // core refuses that, and no earlier try has succeeded.
 func (s *Sale) takePart(ctx context.Context, p *Purchase, from *Part, key client.Option) (*client.Order, error) {
-	request := client.OrderSplitRequest{Tickets: from.own(p.Request.Take), Buyer: p.ID}
+	request := client.OrderSplitRequest{Tickets: from.ticketsAmong(p.Request.Take), Buyer: p.ID}
 	if len(request.Tickets) == 0 { // a recovery has made their order
 		return s.Core.Order(ctx, from.Event, from.Hold)
 	}
@@ -201,7 +201,7 @@ func (s *Sale) takeTheRest(
 	}
 
 	// List the places that are not in the new order. A ticket that has moved there keeps its number.
-	for _, name := range from.own(p.Request.Take) {
+	for _, name := range from.ticketsAmong(p.Request.Take) {
 		if taken == nil || !hasTicket(taken, taken.Order+"-"+TicketNumber(name)) {
 			stayed = append(stayed, placeOf(old, name))
 		}
@@ -217,7 +217,7 @@ func (s *Sale) takeTheRest(
 func (s *Sale) takeTicketsNotInside(
 	ctx context.Context, p *Purchase, from Part, old *client.Order,
 ) (*client.Order, error) {
-	tickets := slices.DeleteFunc(from.own(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
+	tickets := slices.DeleteFunc(from.ticketsAmong(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
 	for len(tickets) > 0 {
 		o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, client.OrderSplitRequest{Tickets: tickets, Buyer: p.ID})
 		if !IsRefusal(err) {

@@ -13,8 +13,8 @@ import (
 // is no way back, but the core may still refuse a later one. After a crash nobody sees that result, and a customer can
 // do nothing about it. So staff get a case, on the page Open items, that names the places which have stayed unchanged.
 
-// unfinished returns the write that opens this case for places of an event, or nil if there are none.
-func unfinished(purchase string, kind ChangeKind, event string, places []string) func(*sql.Tx) error {
+// openUnfinishedCase returns the write that opens this case for places of an event, or nil if there are none.
+func openUnfinishedCase(purchase string, kind ChangeKind, event string, places []string) func(*sql.Tx) error {
 	if len(places) == 0 {
 		return nil
 	}

@@ -21,9 +21,9 @@
 // order, or because a row was lost and found again. There is one shortcut: if all went well, the first settling of a
 // purchase uses what the step pay has read, which saves a call.
 //
-// A browser can change a hold until it is sold. So one function, judge, compares every place with the buyer's rights
-// and with the cart: when the cart is filled, and again on the orders before money is taken. Each use of a promo code
-// belongs to one ticket. An exchange may take such a use over only from a ticket that it cancels.
+// A browser can change a hold until it is sold. So one function, checkPlaces, compares every place with the buyer's
+// rights and with the cart: when the cart is filled, and again on the orders before money is taken. Each use of a promo
+// code belongs to one ticket. An exchange may take such a use over only from a ticket that it cancels.
 //
 // [Sale.Plan] says what a [ChangeRequest] for sold tickets would do, and [Sale.Accept] carries a plan out, whole or not
 // at all. The plan of an exchange is accepted by its cart.

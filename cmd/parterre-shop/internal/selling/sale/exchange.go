@@ -20,7 +20,7 @@ import (
 //  2. MakeExchange makes a new cart an exchange. The cart does not store the plan, but its "key": a short text that
 //     names the old tickets (exchange_key.go). From that, ExchangeOf makes the plan again whenever it is needed.
 //  3. While the cart is filled, setExchangeWorth and setExchangeCredit work out its sums.
-//  4. judgeExchange checks several times that the exchange is still allowed.
+//  4. checkExchange checks several times that the exchange is still allowed.
 //  5. After the new tickets are sold and paid, exchange_swap.go cancels the old ones.
 //
 // The plan's old is the purchase that owns the old tickets. An "evening" is a ticket at a subscription's price, which
@@ -145,10 +145,10 @@ func (s *Sale) setExchangeCredit(ctx context.Context, p *Purchase) error {
 	return nil
 }
 
-// judgeExchange returns why a purchase may not replace the tickets that it exchanges, or else their plan and "". If the
+// checkExchange returns why a purchase may not replace the tickets that it exchanges, or else their plan and "". If the
 // purchase has no old tickets to cancel, it returns neither. It runs when the cart is filled, before money is asked
 // for, before it is taken, and once more in claimOld, just before the old tickets are cancelled.
-func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (plan *Plan, why string, _ error) {
+func (s *Sale) checkExchange(ctx context.Context, p *Purchase) (plan *Plan, why string, _ error) {
 	if !p.isSwapDue() {
 		return nil, "", nil
 	}
@@ -167,7 +167,7 @@ func (s *Sale) judgeExchange(ctx context.Context, p *Purchase) (plan *Plan, why 
 	// Neither a credit nor an evening's price can be carried into another currency. An exchange without a key carries
 	// nothing: see setExchangeWorth.
 	carriesMoney := (plan.Worth > 0 || plan.Evenings > 0) && p.Request.Exchanged != ""
-	if carriesMoney && plan.old.Currency != p.Currency {
+	if carriesMoney && plan.owner.Currency != p.Currency {
 		return nil, ReasonExchangeCurrency, nil
 	}
 
@@ -212,7 +212,7 @@ func (s *Sale) returnsUsedTicket(ctx context.Context, p *Purchase, plan *Plan) (
 		return false, nil
 	}
 
-	used, err := s.usedTickets(ctx, plan.old)
+	used, err := s.usedTickets(ctx, plan.owner)
 	if err != nil {
 		return false, err
 	}

@@ -36,8 +36,8 @@ const (
 	maxNumbers = 8
 )
 
-// isReleasedKey reports whether a key has the form of release 0.4.0 or an earlier one.
-func isReleasedKey(key string) bool { return !strings.HasPrefix(key, keyPrefix) }
+// isLegacyKey reports whether a key has the form of release 0.4.0 or an earlier one.
+func isLegacyKey(key string) bool { return !strings.HasPrefix(key, keyPrefix) }
 
 // Key returns the text by which a request finds the tickets of an exchange again.
 func (pl *Plan) Key() string { return pl.key }
@@ -50,13 +50,13 @@ func groupOf(l *Line, event string) string {
 // keyOf returns the key of a plan's tickets.
 func (s *Sale) keyOf(pl *Plan) string {
 	if pl.exchangesEmptyOrder() { // there are no tickets to name, so the key is only a line's ID, as in release 0.4.0
-		return pl.old.Lines[0].ID
+		return pl.owner.Lines[0].ID
 	}
 
 	key := keyPrefix
-	for _, l := range pl.old.Lines {
+	for _, l := range pl.owner.Lines {
 		for _, event := range l.Events() {
-			isHere := func(t Ticket) bool { return t.Event == event && pl.old.LineOf(t.Name) == l }
+			isHere := func(t Ticket) bool { return t.Event == event && pl.owner.LineOf(t.Name) == l }
 			ticked := where(pl.Tickets, isHere)
 			if len(ticked) == 0 {
 				continue
@@ -75,7 +75,7 @@ func (s *Sale) keyOf(pl *Plan) string {
 	}
 
 	if pl.Request.AllTheSame && pl.Request.ByStaff {
-		return s.signOverride(pl.old.ID, key)
+		return s.signOverride(pl.owner.ID, key)
 	}
 	return key
 }
@@ -104,7 +104,7 @@ func readKey(old *Purchase, key string) exchangeKey {
 	words := strings.Split(cmp.Or(key, old.Lines[0].ID), ",")
 	k := exchangeKey{numbers: map[string][]string{}, isTicked: len(words) > 1}
 
-	if isReleasedKey(key) {
+	if isLegacyKey(key) {
 		k.readLegacy(old, old.Line(words[0]), words[1:])
 		return k
 	}
@@ -152,12 +152,12 @@ func (k *exchangeKey) names(l *Line, event, ticket string) bool {
 // selectByKey fills pl.Tickets with the valid tickets that the key of the request names. It refuses the plan if the key
 // has no group, or if the tickets have changed since the key was written.
 func (pl *Plan) selectByKey() {
-	k := readKey(pl.old, pl.Request.Key)
+	k := readKey(pl.owner, pl.Request.Key)
 	pl.Request.OnlyTicked = true // the key lists the add-ons, too, so no others are added
-	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.old.LineOf(t.Name), t.Event, t.Name) })
+	pl.Tickets = where(pl.valid, func(t Ticket) bool { return k.names(pl.owner.LineOf(t.Name), t.Event, t.Name) })
 
 	hasOtherCount := k.count > 0 && k.count != len(pl.Tickets)
-	needsTickets := !pl.isReleased && !pl.exchangesEmptyOrder()
+	needsTickets := !pl.hasLegacyRules && !pl.exchangesEmptyOrder()
 	switch {
 	case len(k.numbers) == 0:
 		pl.refuse(ErrNoExchange)
@@ -169,7 +169,7 @@ func (pl *Plan) selectByKey() {
 // exchangesEmptyOrder reports whether staff exchange an order that has no tickets left. Money that it has yet to give
 // back can then pay for the new ones.
 func (pl *Plan) exchangesEmptyOrder() bool {
-	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.old.Payer == ""
+	return pl.Request.Kind == ToExchange && pl.Request.ByStaff && len(pl.valid) == 0 && pl.owner.Payer == ""
 }
 
 // sharesLegacyKeyWith reports whether a key of release 0.4.0 that names the line other also names l. It names that line

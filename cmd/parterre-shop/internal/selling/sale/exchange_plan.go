@@ -20,7 +20,7 @@ import (
 func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	// AllTheSame lets staff exchange tickets that were scanned. A cart remembers that choice by a signature in its key.
 	request := &pl.Request
-	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.hasOverrideSignature(pl.old.ID, request.Key))
+	request.AllTheSame = request.ByStaff && (request.AllTheSame || s.hasOverrideSignature(pl.owner.ID, request.Key))
 	if err := s.addFollowers(ctx, pl); err != nil {
 		return err
 	}
@@ -28,7 +28,7 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 	// The key is made only now, since it names the followers, too.
 	pl.key = s.keyOf(pl)
 	pl.Evenings = len(where(pl.Tickets, pl.isEvening))
-	if pl.isReleased { // release 0.4.0 or an earlier one began the cart, which keeps its key and its rules
+	if pl.hasLegacyRules { // release 0.4.0 or an earlier one began the cart, which keeps its key and its rules
 		pl.key = request.Key
 	}
 
@@ -49,7 +49,7 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 		return err
 	}
 
-	// Check deadlines and scans, but only before there is a cart. For a cart that has begun, judgeExchange checks them,
+	// Check deadlines and scans, but only before there is a cart. For a cart that has begun, checkExchange checks them,
 	// so that its buyer learns the exact reason.
 	if request.BeganMillis > 0 {
 		return nil
@@ -68,12 +68,12 @@ func (s *Sale) planExchange(ctx context.Context, pl *Plan) error {
 // apply. Each place of a subscription has a ticket for each evening. It is broken if one of those was passed on or
 // exchanged.
 func (s *Sale) checkExchangedSeasons(ctx context.Context, pl *Plan) error {
-	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
+	places, err := s.seasonPlaces(ctx, pl.owner, pl.valid, pl.families)
 	if err != nil {
 		return err
 	}
 	for _, place := range places {
-		if pl.isReleased && place.IsBroken {
+		if pl.hasLegacyRules && place.IsBroken {
 			pl.refuseIf(ErrSeasonBroken, among(place.Tickets))
 		}
 	}
@@ -108,7 +108,7 @@ func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
 	if err != nil {
 		return err
 	}
-	if isInDoubt || pl.payer.isSettledByHand {
+	if isInDoubt || pl.payer.isHandledByStaff {
 		pl.refuse(ErrNoExchange)
 	}
 	return nil
@@ -117,7 +117,7 @@ func (s *Sale) refuseDoubtful(ctx context.Context, pl *Plan) error {
 // refusePastPerformances refuses tickets whose performance was over when the exchange began, unless a person has ticked
 // them one by one.
 func (s *Sale) refusePastPerformances(ctx context.Context, pl *Plan) error {
-	if len(pl.Request.Tickets) > 0 || readKey(pl.old, pl.Request.Key).isTicked {
+	if len(pl.Request.Tickets) > 0 || readKey(pl.owner, pl.Request.Key).isTicked {
 		return nil
 	}
 
@@ -138,7 +138,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 		return true, nil
 	}
 
-	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.old, where(pl.Tickets, pl.isEvening))
+	may, err := allows(ctx, s.Ticketing.MayMoveEvening, pl.owner, where(pl.Tickets, pl.isEvening))
 	if err != nil {
 		return false, err
 	}
@@ -148,7 +148,7 @@ func (s *Sale) isInTime(ctx context.Context, pl *Plan) (bool, error) {
 
 	follows := among(pl.Followers)
 	others := where(pl.Tickets, func(t Ticket) bool { return !pl.isEvening(t) && !follows(t) })
-	return allows(ctx, s.Ticketing.MayReturn, pl.old, others)
+	return allows(ctx, s.Ticketing.MayReturn, pl.owner, others)
 }
 
 // deadlineCheck reports whether a buyer can still give some tickets back.

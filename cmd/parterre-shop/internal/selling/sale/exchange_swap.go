@@ -55,7 +55,7 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 	}
 
 	// Check the exchange once more. The plan says which old tickets it gives back.
-	plan, why, err := s.judgeExchange(ctx, p)
+	plan, why, err := s.checkExchange(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -63,14 +63,14 @@ func (s *Sale) claimOld(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Ne
 		return p.undo(why), nil
 	}
 
-	// admit returns the step that it is given, or Undo if the buyer is over the limit for each person. That limit is
-	// checked again, since old tickets may have been passed on, and then still count. admit can also count by the
-	// payment's card, but this step has none to give.
+	// enforcePersonLimits returns the step that it is given, or Undo if the buyer is over the limit for each person.
+	// That limit is checked again, since old tickets may have been passed on, and then still count. enforcePersonLimits
+	// can also count by the payment's card, but this step has none to give.
 	const noCard = ""
 	if len(plan.Tickets) == 0 { // there is nothing to cancel
-		return s.admit(ctx, p, noCard, jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
+		return s.enforcePersonLimits(ctx, p, noCard, jobs.Next{Step: Settle, Write: p.set(`swapped = 1`)})
 	}
-	return s.admit(ctx, p, noCard, jobs.Next{Step: Swap, Write: func(tx *sql.Tx) error {
+	return s.enforcePersonLimits(ctx, p, noCard, jobs.Next{Step: Swap, Write: func(tx *sql.Tx) error {
 		for _, row := range halting {
 			if err := row.setStepIfUnchanged(tx, Halted, stuckPause); err != nil {
 				return err
@@ -204,7 +204,7 @@ func (s *Sale) cancelFirstExchanged(ctx context.Context, p *Purchase, first endi
 	// Only staff may cancel a ticket whose holder is inside, with a signed list of the old tickets.
 	overridesCheckIn := p.Request.ByStaff && s.hasOverrideSignature(p.Request.Instead, p.Request.Exchanged)
 	accepted := &acceptedPlan{First: first.Part, Version: first.version, AllTheSame: overridesCheckIn}
-	return s.cancelFirst(ctx, accepted, first.own(p.Cancelling))
+	return s.cancelFirst(ctx, accepted, first.ticketsAmong(p.Cancelling))
 }
 
 // cancelLaterExchanged cancels an exchange's old tickets in one of the orders after the first.
@@ -252,7 +252,7 @@ func (s *Sale) ExchangedFor(ctx context.Context, p *Purchase) (map[string]string
 			}
 
 			tickets := strings.Fields(cmp.Or(names, strings.Join(oldNames, " ")))
-			for _, name := range part.own(tickets) {
+			for _, name := range part.ticketsAmong(tickets) {
 				all[name] = exchange
 			}
 		}

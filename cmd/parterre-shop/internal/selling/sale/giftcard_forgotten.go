@@ -46,7 +46,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, orders []Par
 
 	// Sort the cards of these orders into ended and valid ones.
 	for _, card := range cards {
-		hasCard := func(part Part) bool { return part.own([]string{card.Ticket}) != nil }
+		hasCard := func(part Part) bool { return part.ticketsAmong([]string{card.Ticket}) != nil }
 		if !slices.ContainsFunc(orders, hasCard) {
 			continue
 		}

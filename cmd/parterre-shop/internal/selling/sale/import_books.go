@@ -56,7 +56,7 @@ func (s *Sale) reverseOldIncome(ctx context.Context, p *Purchase, sold *soldOrde
 // is paid, the sum that the buyer has paid in the old system.
 func (s *Sale) billAsImported(ctx context.Context, p *Purchase, sold *soldOrders, paid int64) (bill Bill, _ error) {
 	for _, o := range sold.orders {
-		o = withBack(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
+		o = withRestoredPlaces(o, func(gone client.RemovedPlace) bool { return gone.Why == WhyCancelled })
 		bill.addPlaces(o.Event, o.Places)
 		bill.addFees(o.Event, o.Fees)
 	}

@@ -62,7 +62,7 @@ func (s *Sale) planBilling(ctx context.Context, p *Purchase, sold *soldOrders, l
 
 	// While a transfer is awaited, the ledger opens no case for staff about the missing money.
 	if b.payUntil > 0 {
-		l.await()
+		l.dropMissingCase()
 	}
 	if b.invoice != nil {
 		b.invoice.ToPay = l.outstanding
@@ -85,7 +85,7 @@ func (s *Sale) planDueDay(ctx context.Context, p *Purchase, b *billingUpdate) er
 	if err != nil {
 		return err
 	}
-	b.dueFor = startOf(start)
+	b.dueFor = startMillis(start)
 	if beginsWait {
 		b.payUntil = dueDay(s.local(jobs.Now()), start).UnixMilli()
 		return nil
@@ -98,9 +98,9 @@ func (s *Sale) planDueDay(ctx context.Context, p *Purchase, b *billingUpdate) er
 	return nil
 }
 
-// bill takes next, which is how settling would end, and returns it with the changes of b. They are written in one
-// transaction with the step, so a settling that is repeated after a crash writes no invoice twice.
-func (s *Sale) bill(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
+// withBilling takes next, which is how settling would end, and returns it with the changes of b. They are written in
+// one transaction with the step, so a settling that is repeated after a crash writes no invoice twice.
+func (s *Sale) withBilling(p *Purchase, b billingUpdate, next jobs.Next) jobs.Next {
 	if b.payUntil > 0 && next.Step == jobs.Done {
 		next.Step = Owed
 		next.Wait = s.untilNextLook(b.payUntil)
@@ -152,7 +152,7 @@ func (s *Sale) owed(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	if err != nil {
 		return jobs.Next{}, err
 	}
-	if startOf(start) != p.dueFor { // the event has moved, so settling must first move the due day
+	if startMillis(start) != p.dueFor { // the event has moved, so settling must first move the due day
 		return jobs.Next{Step: Settle}, nil
 	}
 

@@ -157,8 +157,8 @@ func (s *Sale) canTransferArrive(ctx context.Context, p *Purchase) (bool, error)
 // date of which a sold purchase has nothing left does not count, unless that is true of all its dates.
 func (s *Sale) earliestStart(ctx context.Context, p *Purchase) (*time.Time, error) {
 	bill := p.Bill
-	if p.settling != nil { // its stored bill is about to be replaced
-		bill = p.settling.bill
+	if p.justReadOrders != nil { // its stored bill is about to be replaced
+		bill = p.justReadOrders.bill
 	}
 
 	dates := p.Dates()
@@ -183,9 +183,9 @@ func (s *Sale) earliest(ctx context.Context, keys ...string) (earliest *time.Tim
 	return earliest, nil
 }
 
-// startOf returns an event's beginning as the column due_for stores it: in Unix milliseconds, or 0 without a date. That
-// column (Purchase.dueFor) remembers the beginning from which an invoice's due day was worked out.
-func startOf(start *time.Time) int64 {
+// startMillis returns an event's beginning as the column due_for stores it: in Unix milliseconds, or 0 without a date.
+// That column (Purchase.dueFor) remembers the beginning from which an invoice's due day was worked out.
+func startMillis(start *time.Time) int64 {
 	if start == nil {
 		return 0
 	}
@@ -194,7 +194,7 @@ func startOf(start *time.Time) int64 {
 
 // presentDueDay returns when a purchase that waits for a transfer is due, now that its event begins at start.
 func (s *Sale) presentDueDay(ctx context.Context, p *Purchase, start *time.Time) (payUntil int64, err error) {
-	if startOf(start) == p.dueFor {
+	if startMillis(start) == p.dueFor {
 		return p.PayUntil, nil
 	}
 
@@ -247,7 +247,7 @@ func (s *Sale) WaitLonger(ctx context.Context, p *Purchase, a *orderhistory.Acti
 	err = s.changeUnpaid(ctx, p.ID, p.Outstanding, a, func(tx *sql.Tx) error {
 		// The old day is compared, so that the time is not given twice for two requests that come at once.
 		isCurrent, err := store.Changed(tx.Exec(`update purchases set pay_until = $2, due_for = $3
-			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startOf(start), p.PayUntil))
+			where purchase = $1 and pay_until = $4`, p.ID, payUntil, startMillis(start), p.PayUntil))
 		if err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ import (
 // p is the purchase as it was before this settling, and sold has its present orders. The ledger l has its present
 // money, and the sums that this settling gives back.
 func notifyBuyer(tx *sql.Tx, p *Purchase, sold *soldOrders, l *ledger) error {
-	areAllEventsDeleted := len(sold.orders) == 0 && len(sold.over) > 0
+	areAllEventsDeleted := len(sold.orders) == 0 && len(sold.deletedEvents) > 0
 	if areAllEventsDeleted { // only the bank can have had news
 		return nil
 	}
@@ -85,8 +85,8 @@ func (p *Purchase) mailName(sold *soldOrders) string {
 	}
 
 	name := fmt.Sprintf("%s.%d", p.ID, changes)
-	if len(sold.over) > 0 { // the versions of deleted events' orders are missing from the sum
-		name += fmt.Sprintf("-%d", len(sold.over))
+	if len(sold.deletedEvents) > 0 { // the versions of deleted events' orders are missing from the sum
+		name += fmt.Sprintf("-%d", len(sold.deletedEvents))
 	}
 	if len(p.lost) > 0 { // a recovery has made orders anew, whose versions begin again
 		name += fmt.Sprintf("+%d", len(p.lost))

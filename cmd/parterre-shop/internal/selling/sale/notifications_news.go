@@ -164,7 +164,7 @@ func (p *Purchase) newsSince(before *notifiedState, sold *soldOrders) (*News, *n
 		}
 	}
 
-	if len(sold.over) > 0 { // the versions of deleted events' orders are missing from the sum
+	if len(sold.deletedEvents) > 0 { // the versions of deleted events' orders are missing from the sum
 		now.Changes = before.Changes
 	}
 	return news, now

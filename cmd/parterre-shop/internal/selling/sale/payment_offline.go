@@ -208,7 +208,7 @@ func (p *Purchase) giveUp(tx *sql.Tx) error {
 
 	// If staff have settled the purchase by hand, they may have paid this money out already. So it stays where it is,
 	// and settling opens a case for it.
-	if p.isSettledByHand && p.HasProvider() {
+	if p.isHandledByStaff && p.HasProvider() {
 		return nil
 	}
 	if err := returnToGiftCards(tx, p.ID, p.Payments.By(Gift)); err != nil {

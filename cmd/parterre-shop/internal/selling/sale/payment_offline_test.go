@@ -29,7 +29,7 @@ func TestMoneyGoesBackToTheCardThenByHandThenToTheGiftCard(t *testing.T) {
 func TestMoneyThatTheHouseKeepsIsNotRefunded(t *testing.T) {
 	p := &Purchase{Payments: Payments{{Means: Cash, Amount: 2000}, {Means: Bank, Amount: -10000}}} // for a failed refund
 	kept := []Case{{Kind: CaseGiveBack, Amount: 2000, SettledAt: 1}}
-	if l := newLedger(p, &pay.Payment{Captured: 10000}, kept, 0); l.refund != 0 || len(l.found) > 0 {
-		t.Errorf("refund %d, cases %+v", l.refund, l.found)
+	if l := newLedger(p, &pay.Payment{Captured: 10000}, kept, 0); l.refund != 0 || len(l.applicable) > 0 {
+		t.Errorf("refund %d, cases %+v", l.refund, l.applicable)
 	}
 }

@@ -16,7 +16,7 @@ import (
 // the provider for a payment page.
 
 // open asks the provider for a payment of what gift cards and credit have not paid. A purchase that needs no online
-// payment goes straight to the step Confirm, once admit has checked the limits for each person.
+// payment goes straight to the step Confirm, once enforcePersonLimits has checked the limits for each person.
 func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	const noCard = "" // nobody pays online
 
@@ -28,11 +28,11 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		return p.undoFor(deadline.line, deadline.reason), nil
 	}
 	if p.ToPay() <= 0 {
-		return s.admit(ctx, p, noCard, jobs.Next{Step: Confirm})
+		return s.enforcePersonLimits(ctx, p, noCard, jobs.Next{Step: Confirm})
 	}
 
 	// Some payment methods take the money at once, so an exchange is checked before the provider is asked.
-	_, why, err := s.judgeExchange(ctx, p)
+	_, why, err := s.checkExchange(ctx, p)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -49,7 +49,7 @@ func (s *Sale) open(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 	}
 
 	if p.Payment == ByInvoice { // the places are sold first, and the bank transfer comes later
-		return s.admit(ctx, p, noCard, jobs.Next{Step: Confirm, Write: risk.write(p)})
+		return s.enforcePersonLimits(ctx, p, noCard, jobs.Next{Step: Confirm, Write: risk.write(p)})
 	}
 	if s.Pay == nil { // this process has no keys for the provider
 		if jobs.Now() < p.PayUntil { // another process may have the keys already, and gets the next try

@@ -27,7 +27,8 @@ const (
 	maxLookPause = time.Hour
 	// hintedLook is the shortest pause while webhooks come.
 	hintedLook = 2 * time.Minute
-	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the places.
+	// lastLook is how long before a hold's end its payment is looked at, so that a lost webhook costs nobody the
+	// places.
 	lastLook = 10 * time.Second
 	// atOnce is a value of the column due that puts a row before all others, such as the refunds of a cancelled event.
 	atOnce = 1
@@ -58,8 +59,8 @@ func (s *Sale) readPayment(ctx context.Context, p *Purchase) (*pay.Payment, erro
 func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, error) {
 	money, err := s.readPayment(ctx, p)
 	if errors.Is(err, pay.ErrBusy) && p.Step == Pay && (!p.IsOffer() || p.IsHeld()) {
-		// The provider has too many requests. The buyer may have paid in time, so the places stay held until the payment
-		// can be read. Only an offer of the waiting list is not kept beyond its end.
+		// The provider has too many requests. The buyer may have paid in time, so the places stay held until the
+		// payment can be read. Only an offer of the waiting list is not kept beyond its end.
 		return s.putOff(ctx, p, t, crowdedPause, keptForRead)
 	}
 	if err != nil {
@@ -80,7 +81,7 @@ func (s *Sale) pay(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, e
 		return jobs.Next{Step: Settle}, nil
 	case !hasCome && p.hasEndedInOutage(t):
 		return p.undo(ReasonOfferEnded), nil
-	case money.State == pay.Cancelled || p.isSettledByHand: // staff may have refunded it, or sold other tickets
+	case money.State == pay.Cancelled || p.isHandledByStaff: // staff may have refunded it, or sold other tickets
 		return p.undo(ReasonPaymentLost), nil
 	case hasCome:
 		return s.acceptPayment(ctx, p, money)
@@ -162,7 +163,7 @@ func (s *Sale) acceptPayment(ctx context.Context, p *Purchase, money *pay.Paymen
 	p.justPaid = money // for paymentFor
 	// withStep writes these columns in the statement that writes the step, whose own values are $1 to $7.
 	next := jobs.Next{Step: Confirm, Update: withStep(`card = $8, stale = 0`, money.Card)}
-	return s.admit(ctx, p, money.Card, next)
+	return s.enforcePersonLimits(ctx, p, money.Card, next)
 }
 
 // paymentFor returns a purchase's payment for settling. amount is what the buyer should have paid online. The provider

@@ -16,13 +16,13 @@ import (
 // lendable returns the uses that the cart p may borrow: those of the tickets that the plan of its exchange cancels, if
 // the old purchase has the same code. The plan is nil if the cart is no exchange.
 func (pl *Plan) lendable(p *Purchase) (uses []string) {
-	if pl == nil || pl.old.Code != p.Code || pl.old.CodeUses == 0 {
+	if pl == nil || pl.owner.Code != p.Code || pl.owner.CodeUses == 0 {
 		return nil
 	}
 
 	for _, ticket := range pl.Names() {
-		l := pl.old.LineOf(ticket)
-		if l.IsCoded && slices.Contains(pl.old.codedTickets(l, pl.families.of(l)), l.useOf(ticket)) {
+		l := pl.owner.LineOf(ticket)
+		if l.IsCoded && slices.Contains(pl.owner.usesOfValidTickets(l, pl.families.of(l)), l.useOf(ticket)) {
 			uses = append(uses, l.useOf(ticket))
 		}
 	}

@@ -26,7 +26,7 @@ func (l *Line) discountOf(tickets ...client.Place) (discount int64) {
 			notNoted = append(notNoted, t)
 		}
 	}
-	return discount + worth(l.atListPrices(notNoted)) - worth(notNoted)
+	return discount + sumOfPrices(l.atListPrices(notNoted)) - sumOfPrices(notNoted)
 }
 
 // discountOfOrders returns what the code takes off the valid tickets in orders of the line.

@@ -15,8 +15,8 @@ import (
 // goes back to the code when that ticket is cancelled.
 //
 // Say that a purchase has two uses and the tickets. The first settling gives the uses to the two
-// reduced tickets, and stores them in p.codeTickets as "7" and "8". After X-8 is refunded, the next settling finds only
-// "7", and gives one use back.
+// reduced tickets, and stores them in p.assignedUses as "7" and "8". After X-8 is refunded, the next settling finds
+// only "7", and gives one use back.
 
 // useOf returns the name under which a ticket's use is stored. For the ticket X-7 of the order X, that is "7" in the
 // line with the ID FirstLine, and "B/7" in a line with the ID B. Unlike the ticket's own name, it stays the same when
@@ -45,8 +45,8 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	}
 
 	// The tickets of a deleted event cannot be read. If the uses were never given to tickets, the purchase keeps all.
-	areUsesAssigned := p.codeTickets != nil
-	isFirstEventDeleted := p.SoldAt > 0 && sold.of[p.Lines[0]] == nil
+	areUsesAssigned := p.assignedUses != nil
+	isFirstEventDeleted := p.SoldAt > 0 && sold.byLine[p.Lines[0]] == nil
 	if !areUsesAssigned && isFirstEventDeleted {
 		return nil
 	}
@@ -54,12 +54,12 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 	var uses []string
 	var discount int64
 	for _, l := range p.Chosen() {
-		switch orders := sold.of[l]; {
+		switch orders := sold.byLine[l]; {
 		case orders == nil: // its event is deleted
 			uses = append(uses, p.storedUses(l)...)
 		case l.IsCoded:
 			l.assignPendingDiscounts(orders)
-			uses = append(uses, p.codedTickets(l, orders)...)
+			uses = append(uses, p.usesOfValidTickets(l, orders)...)
 			l.Discount = l.discountOfOrders(orders)
 		}
 		discount += max(0, l.Discount)
@@ -73,11 +73,11 @@ func (p *Purchase) settleCode(tx *sql.Tx, sold *soldOrders) error {
 
 // storedUses returns the uses that the purchase has stored for a line.
 func (p *Purchase) storedUses(l *Line) []string {
-	return slices.DeleteFunc(slices.Clone(p.codeTickets), func(use string) bool { return !l.hasUse(use) })
+	return slices.DeleteFunc(slices.Clone(p.assignedUses), func(use string) bool { return !l.hasUse(use) })
 }
 
-// codedTickets returns the uses that the valid tickets in a line's orders have.
-func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (uses []string) {
+// usesOfValidTickets returns the uses that the valid tickets in a line's orders have.
+func (p *Purchase) usesOfValidTickets(l *Line, orders []*client.Order) (uses []string) {
 	var valid, cancelled []client.Place
 	ended := map[string]*client.RemovedPlace{} // the tickets that have left an order, by the name of their use
 	for _, o := range orders {
@@ -91,7 +91,7 @@ func (p *Purchase) codedTickets(l *Line, orders []*client.Order) (uses []string)
 		}
 	}
 
-	assigned := p.codeTickets
+	assigned := p.assignedUses
 	if assigned == nil { // cancelled tickets take part in the first assignment, so that their uses go back to the code
 		assigned = p.assignUses(l, slices.Concat(valid, cancelled))
 	}

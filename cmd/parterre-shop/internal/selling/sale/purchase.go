@@ -107,8 +107,8 @@ type Purchase struct {
 	Worth, Credit int64
 	isSwapped     bool // the exchange has cancelled the old tickets
 
-	codeTickets []string // the tickets that have the code's uses, as useOf names them; nil = not assigned yet
-	borrowed    []string // the same for the old tickets whose uses an exchange has borrowed
+	assignedUses []string // the tickets that have the code's uses, as useOf names them; nil = not assigned yet
+	borrowed     []string // the same for the old tickets whose uses an exchange has borrowed
 
 	// ReservedUntil is the deadline of a reservation, also after it is paid or has ended; 0 = it was none.
 	ReservedUntil int64
@@ -118,9 +118,9 @@ type Purchase struct {
 	askedAt int64 // when the payment page was opened
 	round   int   // part of the idempotency keys; it rises when new keys are needed, as for a new choice
 
-	isSettledByHand bool        // staff have settled it while it was stuck
-	hasOtherNames   bool        // the core knows its buyer by another name in some of its orders
-	settling        *soldOrders // its orders, once the step Settle has read them
+	isHandledByStaff bool        // staff have settled it while it was stuck
+	hasOtherNames    bool        // the core knows its buyer by another name in some of its orders
+	justReadOrders   *soldOrders // its orders, once the step Settle has read them
 
 	accepted *acceptedPlan // the terms of its refund, once the step Cancel has read them
 

@@ -75,7 +75,8 @@ type Line struct {
 	Moved []MovedTicket `json:"moved,omitempty"` // the tickets that have got other seats since the sale
 	// Regular has the seats that a subscriber may renew; nil = those of Places.
 	Regular []record.Seat `json:"regular,omitempty"`
-	// Discounts has the discounts of single tickets, where they do not follow from the list prices (promo_discounts.go).
+	// Discounts has the discounts of single tickets, where they do not follow from the list prices
+	// (promo_discounts.go).
 	Discounts map[string]int64 `json:"discounts,omitempty"`
 	// Intent is a change of seats or ticket types that was accepted, and is under way. It is about the whole purchase,
 	// and is stored in the first line only.
@@ -89,7 +90,7 @@ const FirstLine = "0"
 func (l *Line) Count() int { return len(singles(l.Places)) }
 
 // Price returns what the places cost before any code, and without fees.
-func (l *Line) Price() int64 { return worth(l.Places) }
+func (l *Line) Price() int64 { return sumOfPrices(l.Places) }
 
 // Events returns the keys of the events of a season, or else of the line's only event.
 func (l *Line) Events() (keys []string) {

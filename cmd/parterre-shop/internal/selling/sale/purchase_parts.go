@@ -18,8 +18,8 @@ type Part struct {
 // hasTicket reports whether a ticket's name belongs to the part's order.
 func (p *Part) hasTicket(ticket string) bool { return strings.HasPrefix(ticket, p.Hold+"-") }
 
-// own returns those of some tickets that belong to the part's order.
-func (p *Part) own(tickets []string) (own []string) {
+// ticketsAmong returns those of some tickets that belong to the part's order.
+func (p *Part) ticketsAmong(tickets []string) (own []string) {
 	for _, name := range tickets {
 		if p.hasTicket(name) {
 			own = append(own, name)

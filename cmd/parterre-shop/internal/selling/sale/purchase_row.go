@@ -58,9 +58,9 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
 			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor, &p.Import,
 			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.codeTickets}, asJSON{&p.borrowed},
+			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.assignedUses}, asJSON{&p.borrowed},
 			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.ReservedUntil, &p.reservedFor,
-			&p.isSettledByHand,
+			&p.isHandledByStaff,
 			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
 			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
 

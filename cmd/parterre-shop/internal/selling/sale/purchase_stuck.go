@@ -39,10 +39,10 @@ func (s *Sale) stuck(ctx context.Context, p *Purchase, why string) (jobs.Next, e
 // presentCost returns what the purchase's orders cost, if the step Settle has just read them from the core. The cost is
 // unknown if that step has not got so far, or if another step is stuck.
 func (p *Purchase) presentCost() (cost int64, isKnown bool) {
-	if p.settling == nil {
+	if p.justReadOrders == nil {
 		return 0, false
 	}
-	return p.settling.total, true
+	return p.justReadOrders.total, true
 }
 
 // openStuckCase logs the purchase's CaseStuck, and returns the write that opens it in place of any other open one.
@@ -65,7 +65,7 @@ func (s *Sale) openStuckCase(p *Purchase, why string) func(*sql.Tx) error {
 // nil unless the purchase is sold, its cost is known, and staff have taken over its money.
 func (s *Sale) updateHeldCase(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
 	cost, isCostKnown := p.presentCost()
-	haveStaffTakenOver := p.isSettledByHand
+	haveStaffTakenOver := p.isHandledByStaff
 	if p.SoldAt == 0 || !isCostKnown || !haveStaffTakenOver {
 		return nil, nil
 	}
@@ -93,7 +93,7 @@ func (p *Purchase) heldRefund(cost int64, cases []Case) *Case {
 	// stored them, since the provider may never answer again.
 	storedSums := &pay.Payment{Captured: p.Captured, Refunded: p.Refunded, ChargedBack: p.ChargedBack}
 	l := &ledger{p: p, money: storedSums, known: cases}
-	overpaid := l.funds().beyond(cost)
+	overpaid := l.funds().surplusOver(cost)
 
 	// Money that another open case already owes the buyer must not be paid twice.
 	for i := range cases {
@@ -114,7 +114,7 @@ func (p *Purchase) heldRefund(cost int64, cases []Case) *Case {
 // the sums in the purchase's row, and replaces one side with what the step Settle has just read. For a sold purchase
 // that is the bill. For a purchase that is not sold yet, it is the money that the provider has taken.
 func (p *Purchase) postStuck(tx *sql.Tx) error {
-	justRead := p.settling
+	justRead := p.justReadOrders
 	if justRead == nil || (p.SoldAt == 0 && justRead.money == nil) { // nothing new is known
 		return nil
 	}

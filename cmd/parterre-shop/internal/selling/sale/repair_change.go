@@ -26,7 +26,7 @@ func (s *Sale) recordChange(ctx context.Context, p *Purchase) error {
 	}
 
 	for _, l := range p.Lines {
-		if p.hasLineWithoutFee() && sold.keptFeeOf == "" && l.mayBearFee() && chargesFee(sold.of[l]) {
+		if p.hasLineWithoutFee() && sold.keptFeeOf == "" && l.mayBearFee() && chargesFee(sold.byLine[l]) {
 			sold.keptFeeOf = l.Event
 		}
 	}

@@ -44,10 +44,10 @@ func (r *Repair) restoreExchange(
 	}
 
 	plan := &Plan{Request: ChangeRequest{Kind: ToExchange, Key: recorded.Key, BeganMillis: p.Created}}
-	plan.old = old
+	plan.owner = old
 	plan.payer = payer
 	plan.events = &eventCache{eventKinds: r.kinds}
-	plan.isReleased = isReleasedKey(recorded.Key) // the exchange is from release 0.4.0 or earlier
+	plan.hasLegacyRules = isLegacyKey(recorded.Key) // the exchange is from release 0.4.0 or earlier
 	lastCancelledAt := plan.replay(ordersOf[payer.ID])
 	wasInterrupted := lastCancelledAt > 0 && recorded.IsSwapping && p.Step == Settle
 
@@ -100,8 +100,8 @@ func (pl *Plan) replay(orders OrderSet) (lastCancelledAt int64) {
 		}
 	}
 
-	key := readKey(pl.old, pl.Request.Key)
-	oldLines := pl.old.linesOfOwnOrders(orders)
+	key := readKey(pl.owner, pl.Request.Key)
+	oldLines := pl.owner.linesOfOwnOrders(orders)
 	isBegun := map[string]bool{} // by order: the exchange has cancelled tickets of it
 	for _, family := range pl.families {
 		for i, o := range family.orders {
@@ -113,13 +113,13 @@ func (pl *Plan) replay(orders OrderSet) (lastCancelledAt int64) {
 				}
 			}
 
-			before := withBack(o, swap.hasCancelled)
+			before := withRestoredPlaces(o, swap.hasCancelled)
 			family.orders[i] = before
 			pl.Tickets = append(pl.Tickets, swap.ticketsAmong(before.Places)...)
 		}
 	}
 
-	keepsFee := !pl.isReleased
+	keepsFee := !pl.hasLegacyRules
 	pl.changeOrders(keepsFee) // it fills pl.endings; the costs that it returns are not needed
 
 	// The step Swap cancels the orders one by one, and gives the exchange up only if the first is refused. So the

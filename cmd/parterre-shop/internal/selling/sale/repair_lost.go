@@ -50,14 +50,14 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 // sellWhatIsLeft marks a purchase as sold with the orders that it still has, and returns the step Settle to run again.
 // sold.never has the parts for which the core has no order. They are listed as lost, and their money waits for staff.
 func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
-	p.leaveOut(sold.never)
+	p.leaveOut(sold.unsoldParts)
 	p.Refused = nil
 
 	// The case tells staff that a part of the order was lost (whyPartly). The purchase is doubted already, so doubt
 	// ignores the time that it is given.
 	const unusedTime = 0
 	return jobs.Next{Step: Settle, Write: store.InOrder(
-		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.never...)}),
+		p.set(`sold_at = $2, lost = $3, reason = ''`, jobs.Now(), asJSON{append(p.lost, sold.unsoldParts...)}),
 		p.writeLines, p.doubt(unusedTime, whyPartly), p.notifyOfLoss,
 	)}
 }
@@ -99,7 +99,7 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error {
 	// The stored bill may have one sum in place of lines that are lost. It has the category restoredSum, and stays due.
 	for _, l := range p.Bill {
-		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(sold.over, l.Event) {
+		if l.Category == restoredSum && l.Quantity > 0 && !slices.Contains(sold.deletedEvents, l.Event) {
 			sold.bill.add(&l)
 			sold.total += l.Price
 		}
@@ -108,7 +108,7 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error
 	// A gift card whose order is lost ends, but what was spent of it stays due. If 2000 of a card of 5000 were spent,
 	// its buyer still pays 2000.
 	for _, part := range p.lost {
-		if !sold.kinds.isGiftCard(part.Event) || slices.Contains(sold.over, part.Event) {
+		if !sold.kinds.isGiftCard(part.Event) || slices.Contains(sold.deletedEvents, part.Event) {
 			continue
 		}
 
@@ -118,7 +118,7 @@ func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error
 		}
 		for _, card := range cards {
 			// endCards ends the card, and adds what was spent of it to sold.
-			lostTickets := part.own([]string{card.Ticket}) // empty if the card is from another order
+			lostTickets := part.ticketsAmong([]string{card.Ticket}) // empty if the card is from another order
 			if err := s.endCards(p, sold, part.Event, lostTickets); err != nil {
 				return err
 			}

@@ -184,7 +184,7 @@ func (r *Repair) restoreCases(p *Purchase, rec *record.Record) func(*sql.Tx) err
 
 	// Only a settled case says that staff have settled a purchase by hand. Without it, the shop would move that money
 	// again.
-	if rec.IsSettledByHand && !p.isSettledByHand {
+	if rec.IsSettledByHand && !p.isHandledByStaff {
 		const noDetail, byNobody = "", ""
 		c := p.newCase(CaseStuck, CaseRestored, p.Amount, noDetail)
 		writes = append(writes, c.open, func(tx *sql.Tx) error {

@@ -19,7 +19,7 @@ func (s *Sale) recordOf(ctx context.Context, p *Purchase, invoices Invoices) (*r
 		Stamp:    record.Stamp{Serial: p.recorded, Round: p.round, IsSold: p.SoldAt > 0, Reason: p.Reason},
 		Purchase: p.ID, Language: p.Language, Payer: p.Payer, Payment: p.Payment, Amount: p.Amount,
 		ByStaff: p.Request.ByStaff, Billing: p.Billing, Edition: p.Edition, OldCodes: p.oldCodes,
-		IsSettledByHand: p.isSettledByHand, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
+		IsSettledByHand: p.isHandledByStaff, Sums: p.Payments.sums(), Currency: p.Currency, Entry: p.Request.Entry,
 	}
 	r.Import = p.Import
 	r.Old = p.Request.Old

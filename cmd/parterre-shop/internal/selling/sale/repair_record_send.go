@@ -68,7 +68,7 @@ func (s *Sale) keepRecord(ctx context.Context, p *Purchase, sold *soldOrders) (e
 // r comes with the serial number of the row.
 func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders, r *record.Record) error {
 	// The record goes to the first line that has an order. Own is the index of that line.
-	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.of[l]) > 0 })
+	r.Own = slices.IndexFunc(p.Lines, func(l *Line) bool { return len(sold.byLine[l]) > 0 })
 	if r.Own < 0 {
 		return nil
 	}
@@ -91,7 +91,7 @@ func (s *Sale) rewriteRecord(ctx context.Context, p *Purchase, sold *soldOrders,
 	}
 
 	r.Serial++
-	first := sold.of[p.Lines[r.Own]][0]
+	first := sold.byLine[p.Lines[r.Own]][0]
 	_, err = s.sendRecord(r, func(m client.Metadata) error { return s.replaceRecord(ctx, p, first, m) })
 	return err
 }

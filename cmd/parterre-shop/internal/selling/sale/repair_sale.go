@@ -250,5 +250,5 @@ func (e *saleEvidence) priceOfDeleted(p *Purchase) int64 {
 
 // withAllSoldTickets returns a copy of an order that has its cancelled and transferred tickets again.
 func withAllSoldTickets(o *client.Order) *client.Order {
-	return withBack(o, func(removed client.RemovedPlace) bool { return removed.Why != WhyChanged })
+	return withRestoredPlaces(o, func(removed client.RemovedPlace) bool { return removed.Why != WhyChanged })
 }

@@ -204,12 +204,12 @@ func (f *ticketRepair) lineFor(p *Purchase, order Part) *Line {
 // cancel, which have its promo code, and the buyer's answers to questions. It changes p at once, and returns the
 // function that writes the change.
 func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql.Tx) error {
-	// p.codeTickets, the tickets that have a promo code's uses, names them as useOf does. So both forms are renamed.
+	// p.assignedUses, the tickets that have a promo code's uses, names them as useOf does. So both forms are renamed.
 	renames := maps.Clone(f.NewNames)
 	for old, name := range f.NewNames {
 		renames[f.Line.useOf(old)] = f.Line.useOf(name)
 	}
-	for _, list := range [][]string{p.Cancelling, p.codeTickets} {
+	for _, list := range [][]string{p.Cancelling, p.assignedUses} {
 		for i, old := range list {
 			if name, has := renames[old]; has {
 				list[i] = name
@@ -237,7 +237,7 @@ func (f *ticketRepair) renameTickets(ctx context.Context, p *Purchase) func(*sql
 			}
 		}
 
-		return p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.codeTickets})(tx)
+		return p.set(`cancelling = $2, code_tickets = $3`, asJSON{p.Cancelling}, asJSON{p.assignedUses})(tx)
 	}
 }
 

@@ -68,7 +68,7 @@ func (s *Sale) readSchedule(ctx context.Context, p *Purchase) (dates schedule, _
 			}
 
 			if e.StartsAt != nil && !l.IsExtra && !l.IsBeside {
-				dates.addBeginning(startOf(e.StartsAt))
+				dates.addBeginning(startMillis(e.StartsAt))
 			}
 		}
 	}

@@ -181,10 +181,10 @@ func holdSeconds(until int64) int {
 	return int(min(time.Until(time.UnixMilli(until))+time.Minute, maxHoldTime).Seconds())
 }
 
-// rest takes the result of a step that leads a reservation to the step Cart, and returns it with a shorter wait: at
-// most keepEvery, and no longer than the first hold lasts. If the reservation was woken while the step ran, it does not
-// wait at all.
-func (p *Purchase) rest(cart jobs.Next) jobs.Next {
+// shortenWait takes the result of a step that leads a reservation to the step Cart, and returns it with a shorter wait:
+// at most keepEvery, and no longer than the first hold lasts. If the reservation was woken while the step ran, it does
+// not wait at all.
+func (p *Purchase) shortenWait(cart jobs.Next) jobs.Next {
 	const minWait = time.Second // in case the core's clock is behind
 	cart.Wait = min(cart.Wait, keepEvery, max(minWait, time.Until(time.UnixMilli(p.deadline()))))
 	if cart.Wait > 0 {
@@ -200,7 +200,7 @@ func (p *Purchase) reportLoss(l *Line, why string) func(*sql.Tx) error {
 	}
 
 	var places []string
-	for _, place := range labels(l.Places) {
+	for _, place := range withoutFares(l.Places) {
 		label := labelOf(&place)
 		if place.Area != "" {
 			label = strconv.Itoa(place.Quantity) + " × " + label

@@ -127,7 +127,7 @@ func (s *Sale) findHold(ctx context.Context, p *Purchase, l *Line, part *Part) (
 
 // HasPlacesOf reports whether a hold has exactly the places of the line.
 func (l *Line) HasPlacesOf(h *client.Hold) bool {
-	return samePlaces(labels(h.Places), labels(l.HeldPlaces()))
+	return samePlaces(withoutFares(h.Places), withoutFares(l.HeldPlaces()))
 }
 
 // HeldPlaces returns the places that each hold of a line has: those in the cart, and those that were dropped from a

@@ -63,7 +63,7 @@ func (s *Sale) settle(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next
 		return jobs.Next{Step: Settle, Write: write}, nil
 	}
 
-	p.settling = sold // if the purchase gets stuck from here on, its case and its postings use these orders
+	p.justReadOrders = sold // if the purchase gets stuck from here on, its case and its postings use these orders
 	return s.settlePayment(ctx, p, t, sold)
 }
 
@@ -115,7 +115,7 @@ func (s *Sale) checkSale(
 		next, err = s.stuck(ctx, p, "It was paid, but its event was deleted, so it is unknown whether the buyer got tickets.")
 	case p.isPaidButNotRecovered(sold, money):
 		next = p.leaveSeatsToStaff()
-	case sold.hasCardInDoubt && !p.isSettledByHand:
+	case sold.hasCardInDoubt && !p.isHandledByStaff:
 		next, err = s.stuck(ctx, p, "A gift card was cancelled, but its event was deleted, so the sum to refund is unknown.")
 	case undoReason != "" && hasTriedUndo: // it has left the tickets valid, so another try would go round in a circle
 		next, err = s.stuck(ctx, p, "The order is not paid in full and cannot be cancelled, as when somebody is inside.")
@@ -135,7 +135,7 @@ func (s *Sale) reasonToUndo(
 	ctx context.Context, p *Purchase, sold *soldOrders, money *pay.Payment,
 ) (wrongLine *Line, reason string, err error) {
 	if p.mayBeUndone() && sold.places > 0 {
-		if wrongLine, reason, err = s.judge(ctx, p, sold.asSold(p)); err != nil {
+		if wrongLine, reason, err = s.checkPlaces(ctx, p, sold.asSold(p)); err != nil {
 			return nil, "", err
 		}
 	}
@@ -145,7 +145,7 @@ func (s *Sale) reasonToUndo(
 // isPartlyRecovered reports whether a recovery has found some tickets of a paid purchase, but not all.
 func (p *Purchase) isPartlyRecovered(sold *soldOrders, money *pay.Payment) bool {
 	isPaid := money.Kept() > 0
-	lacksTickets := len(sold.never) > 0 || money.Kept() > p.dueOnline(sold)
+	lacksTickets := len(sold.unsoldParts) > 0 || money.Kept() > p.dueOnline(sold)
 	return p.mayHaveTickets() && isPaid && sold.places > 0 && lacksTickets
 }
 
@@ -153,7 +153,7 @@ func (p *Purchase) isPartlyRecovered(sold *soldOrders, money *pay.Payment) bool 
 // recovery could not sell the seats.
 func (p *Purchase) isPaidButNotRecovered(sold *soldOrders, money *pay.Payment) bool {
 	isUnsoldInDoubt := p.IsDoubted() && p.SoldAt == 0
-	lacksOrders := sold.places == 0 || len(sold.never) > 0
+	lacksOrders := sold.places == 0 || len(sold.unsoldParts) > 0
 	isPaid := money.Kept() > 0 || p.isSwapped
 	return isUnsoldInDoubt && lacksOrders && isPaid
 }
@@ -196,7 +196,7 @@ func unpaid(p *Purchase, sold *soldOrders, money *pay.Payment) string {
 	switch {
 	case !p.mayBeUndone() || p.IsPaidToStaff() || due <= 0 || money.State == pay.Paid:
 		return ""
-	case money.State != pay.Authorised || p.isSettledByHand:
+	case money.State != pay.Authorised || p.isHandledByStaff:
 		return ReasonPaymentLost
 	case due > money.Amount:
 		return ReasonPriceChanged

@@ -122,7 +122,7 @@ func (s *Sale) addFollowersOf(ctx context.Context, pl, leading *Plan) error {
 	isForPerformance := func(t Ticket) bool { return pl.events.isPerformance(pl.soldIn(t)) }
 	o.add(leading, where(pl.valid, isForPerformance))
 	// Tickets that were got in exchange for this purchase's tickets keep its add-ons, too.
-	if err := s.addLaterTickets(ctx, leading, &o, pl.old); err != nil {
+	if err := s.addLaterTickets(ctx, leading, &o, pl.owner); err != nil {
 		return err
 	}
 

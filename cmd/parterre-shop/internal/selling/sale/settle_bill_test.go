@@ -6,7 +6,7 @@ import "testing"
 func TestFeesThatStayDueAreRemembered(t *testing.T) {
 	bill := Bill{{Event: "gala", Category: "1", Quantity: 1, Price: 5000}, {Event: "gala", Quantity: 1, Price: 350, Kept: true}}
 	now := &soldOrders{}
-	now.remember(bill, "gala")
+	now.addFromStoredBill(bill, "gala")
 	if _, sum := now.bill.kept(); sum != 350 || now.total != 5350 || len(now.bill.keptSince(bill)) > 0 {
 		t.Errorf("%d stay due of %d", sum, now.total)
 	}

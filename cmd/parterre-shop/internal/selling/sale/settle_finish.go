@@ -38,7 +38,7 @@ func (s *Sale) finish(ctx context.Context, p *Purchase, sold *soldOrders, l *led
 	case soldAt > 0: // it stays sold, even if all its tickets were returned
 	case sold.places > 0:
 		soldAt = jobs.Now()
-		p.leaveOut(sold.never)
+		p.leaveOut(sold.unsoldParts)
 	default:
 		step = jobs.Failed
 	}

@@ -54,15 +54,15 @@ func (f funds) byHand() int64 { return f.outside - f.gifts - f.borrowed - f.lent
 // surplus is the money that goes back, divided by its ways.
 type surplus struct {
 	refund     int64 // through the provider
-	giveBack   int64 // by hand
-	undecided  int64 // the part of giveBack from gift cards that are blocked without a reason
+	byHand     int64 // by hand
+	undecided  int64 // the part of byHand from gift cards that are blocked without a reason
 	toGiftCard int64 // to valid gift cards
 	blocked    int64 // to gift cards that are blocked for fraud, and so to nobody
 	toCredit   int64 // to the purchase that has lent it
 }
 
-// beyond returns the surplus of the funds over a total cost, divided by the ways in which it goes back.
-func (f funds) beyond(total int64) (s surplus) {
+// surplusOver returns the surplus of the funds over a total cost, divided by the ways in which it goes back.
+func (f funds) surplusOver(total int64) (s surplus) {
 	byHand := f.byHand()
 	left := max(0, f.provider+f.outside-total) // the surplus that has no way yet
 
@@ -73,8 +73,8 @@ func (f funds) beyond(total int64) (s surplus) {
 
 	// If staff have paid out more than they took, the provider gives back that much less.
 	s.refund = max(0, min(left, f.provider+min(0, byHand)))
-	s.giveBack = min(left-s.refund, max(0, byHand))
-	f.shareAmongCards(&s, min(left-s.refund-s.giveBack, f.gifts))
+	s.byHand = min(left-s.refund, max(0, byHand))
+	f.shareAmongCards(&s, min(left-s.refund-s.byHand, f.gifts))
 	return s
 }
 
@@ -94,9 +94,9 @@ func (f funds) shareAmongCards(s *surplus, amount int64) {
 		return taken
 	}
 
-	s.giveBack += take(f.returned)
+	s.byHand += take(f.returned)
 	s.undecided = take(f.undecided)
-	s.giveBack += s.undecided
+	s.byHand += s.undecided
 	s.toGiftCard = take(f.gifts - f.returned - f.undecided - f.blocked)
 	s.blocked = amount
 }

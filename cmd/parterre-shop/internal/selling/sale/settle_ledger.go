@@ -20,10 +20,10 @@ const undecidedFor = 24 * time.Hour
 
 // ledger is what one settling is to do with a purchase's money: what goes back by which way, and which cases apply.
 type ledger struct {
-	p     *Purchase
-	money *pay.Payment // the payment, as the provider reports it
-	known []Case       // the purchase's cases before this settling, open and settled ones
-	found []Case       // the cases that apply now
+	p          *Purchase
+	money      *pay.Payment // the payment, as the provider reports it
+	known      []Case       // the purchase's cases before this settling, open and settled ones
+	applicable []Case       // the cases that apply now
 
 	// refund is what the provider is to be asked to give back. It leaves out what has failed or was refused before:
 	// staff may be paying that in another way.
@@ -43,7 +43,7 @@ type ledger struct {
 // newLedger works out what goes back for a purchase that costs a total, and which cases apply. It moves no money.
 func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledger {
 	l := &ledger{p: p, money: money, known: known}
-	back := l.funds().beyond(total)
+	back := l.funds().surplusOver(total)
 	l.refund = back.refund
 	l.toGiftCard = back.toGiftCard
 	l.toCredit = back.toCredit
@@ -63,8 +63,8 @@ func newLedger(p *Purchase, money *pay.Payment, known []Case, total int64) *ledg
 	// Staff have to collect what is missing, and to hand out their part of the surplus.
 	missing := max(0, total-l.covered())
 	l.addNumberedCase(CaseMissing, missing)
-	l.addNumberedCase(CaseGiveBack, back.giveBack)
-	l.outstanding = missing - back.giveBack
+	l.addNumberedCase(CaseGiveBack, back.byHand)
+	l.outstanding = missing - back.byHand
 	return l
 }
 
@@ -110,7 +110,7 @@ func (l *ledger) withholdRejectedRefund() {
 
 // withholdForStaff withholds all money that the shop would move by itself, while staff have to decide about it.
 func (l *ledger) withholdForStaff() {
-	if l.p.isSettledByHand { // staff have dealt with the purchase while it was stuck, and may have paid already
+	if l.p.isHandledByStaff { // staff have dealt with the purchase while it was stuck, and may have paid already
 		l.addNumberedCase(CaseHeld, l.withholdAll())
 	}
 	if l.p.IsDoubted() && l.p.SoldAt > 0 { // settling the recovery's case lets the money go
@@ -143,7 +143,7 @@ func (l *ledger) withholdBlocked() {
 		}
 	}
 
-	waitsForStaff := l.p.isSettledByHand || l.p.IsDoubted()
+	waitsForStaff := l.p.isHandledByStaff || l.p.IsDoubted()
 	if waitsForStaff && l.addCase(CaseBlocked, name, l.blocked, "") {
 		l.blocked = 0
 	}
@@ -216,7 +216,7 @@ func (l *ledger) addCase(kind, name string, amount int64, detail string) bool {
 	if known := l.find(c.ID); amount <= 0 || (known != nil && known.SettledAt > 0) {
 		return false
 	}
-	l.found = append(l.found, *c)
+	l.applicable = append(l.applicable, *c)
 	return true
 }
 
@@ -232,9 +232,10 @@ func (l *ledger) withholdRefund(kind, name string, amount int64, detail string) 
 	}
 }
 
-// await drops the case for missing money. It is called while the shop still waits for the buyer's bank transfer.
-func (l *ledger) await() {
-	l.found = slices.DeleteFunc(l.found, func(c Case) bool { return c.Kind == CaseMissing })
+// dropMissingCase drops the case for missing money. It is called while the shop still waits for the buyer's bank
+// transfer.
+func (l *ledger) dropMissingCase() {
+	l.applicable = slices.DeleteFunc(l.applicable, func(c Case) bool { return c.Kind == CaseMissing })
 }
 
 // write writes the cases, and books what goes back to gift cards and to an earlier purchase.
@@ -261,7 +262,7 @@ func (l *ledger) dropEndedCases(tx *sql.Tx) error {
 	for i := range l.known {
 		c := &l.known[i]
 		isFromElsewhere := slices.Contains([]string{CaseUnknown, CaseRestored, CaseUnfinished, CaseUnreserved}, c.Kind)
-		stillApplies := slices.ContainsFunc(l.found, func(f Case) bool { return f.ID == c.ID })
+		stillApplies := slices.ContainsFunc(l.applicable, func(f Case) bool { return f.ID == c.ID })
 		if isFromElsewhere || stillApplies {
 			continue
 		}
@@ -274,11 +275,11 @@ func (l *ledger) dropEndedCases(tx *sql.Tx) error {
 
 // openCases opens the cases that apply now, or brings their amounts up to date.
 func (l *ledger) openCases(tx *sql.Tx) error {
-	for i := range l.found {
-		if err := l.found[i].open(tx); err != nil {
+	for i := range l.applicable {
+		if err := l.applicable[i].open(tx); err != nil {
 			return err
 		}
-		if err := l.found[i].notifyBuyer(tx); err != nil {
+		if err := l.applicable[i].notifyBuyer(tx); err != nil {
 			return err
 		}
 	}
@@ -288,8 +289,8 @@ func (l *ledger) openCases(tx *sql.Tx) error {
 // owed returns what the buyer has yet to get, and the provider is not sending. It leaves out a held refund, which staff
 // may have paid already.
 func (l *ledger) owed() (sum int64) {
-	for i := range l.found {
-		if c := &l.found[i]; c.IsOwed() && c.Kind != CaseHeld {
+	for i := range l.applicable {
+		if c := &l.applicable[i]; c.IsOwed() && c.Kind != CaseHeld {
 			sum += c.Amount
 		}
 	}
@@ -298,8 +299,8 @@ func (l *ledger) owed() (sum int64) {
 
 // newlyFailed returns the sum of the failed refunds that had no case yet.
 func (l *ledger) newlyFailed() (sum int64) {
-	for i := range l.found {
-		if c := &l.found[i]; c.Kind == CaseFailed && l.find(c.ID) == nil {
+	for i := range l.applicable {
+		if c := &l.applicable[i]; c.Kind == CaseFailed && l.find(c.ID) == nil {
 			sum += c.Amount
 		}
 	}

@@ -66,7 +66,7 @@ func (s *Sale) finishWithLedger(ctx context.Context, p *Purchase, sold *soldOrde
 	next := s.finish(ctx, p, sold, l)
 	next.Write = store.InOrder(next.Write, l.write)
 	if getsInvoices {
-		next = s.bill(p, billing, next)
+		next = s.withBilling(p, billing, next)
 	}
 	post := func(tx *sql.Tx) error { return l.post(tx, billing.invoice) }
 	next.Write = store.InOrder(next.Write, post, reverseOldIncome)
@@ -111,8 +111,8 @@ func (s *Sale) refundFailed(l *ledger, t *jobs.Task, err error) (jobs.Next, erro
 
 // logNewCases logs the cases that are new, except for the two kinds that are everyday business.
 func (s *Sale) logNewCases(l *ledger) {
-	for i := range l.found {
-		if c := &l.found[i]; c.Kind != CasePending && c.Kind != CaseGiveBack && l.find(c.ID) == nil {
+	for i := range l.applicable {
+		if c := &l.applicable[i]; c.Kind != CasePending && c.Kind != CaseGiveBack && l.find(c.ID) == nil {
 			s.logCase(c)
 		}
 	}

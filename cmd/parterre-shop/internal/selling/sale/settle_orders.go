@@ -51,8 +51,8 @@ func EverSold(o *client.Order) []client.Place {
 	return places
 }
 
-// withBack returns an order as it was before it lost the places for which isBack reports true.
-func withBack(o *client.Order, isBack func(client.RemovedPlace) bool) *client.Order {
+// withRestoredPlaces returns an order as it was before it lost the places for which isBack reports true.
+func withRestoredPlaces(o *client.Order, isBack func(client.RemovedPlace) bool) *client.Order {
 	before := *o
 	before.Places = slices.Clone(o.Places)
 	before.Fees = slices.Clone(o.Fees)
@@ -106,7 +106,7 @@ func without(o *client.Order, isCancelled func(client.Place) bool) *client.Order
 		}
 	}
 
-	left.Total = worth(left.Places)
+	left.Total = sumOfPrices(left.Places)
 	for i := range left.Fees {
 		switch fee := &left.Fees[i]; {
 		case len(left.Places) == 0:

@@ -14,17 +14,17 @@ import (
 // soldOrders is what the core has sold to a purchase, as it is now, and what the buyer must pay for it in all.
 // [Sale.sold] builds it. Variables of this type are called sold.
 type soldOrders struct {
-	orders []*client.Order
-	of     map[*Line][]*client.Order // the same orders, grouped by their lines
-	places int                       // the valid tickets; for a deleted event, its lines on the bill
-	total  int64                     // the cost, including fees, and whatever stays due for ended tickets
-	fees   int64                     // the part of the total that is fees per order
-	bill   Bill
-	never  []Part       // the parts without an order, such as events of a season that were cancelled before the sale
-	cards  []codes.Code // the valid gift cards among the places
-	over   []string     // events that the core has forgotten, since they are long over
-	kinds  eventKinds
-	money  *pay.Payment // the payment before anything was captured or refunded; nil = it was not read
+	orders        []*client.Order
+	byLine        map[*Line][]*client.Order // the same orders, grouped by their lines
+	places        int                       // the valid tickets; for a deleted event, its lines on the bill
+	total         int64                     // the cost, including fees, and whatever stays due for ended tickets
+	fees          int64                     // the part of the total that is fees per order
+	bill          Bill
+	unsoldParts   []Part       // the parts without an order, such as events of a season that were cancelled before the sale
+	cards         []codes.Code // the valid gift cards among the places
+	deletedEvents []string     // events that the core has forgotten, since they are long over
+	kinds         eventKinds
+	money         *pay.Payment // the payment before anything was captured or refunded; nil = it was not read
 
 	keptFeeOf       string // the event whose fee stays due for the other lines; "" = there is none
 	hasCardInDoubt  bool   // the bill may still charge a cancelled gift card whose event is deleted
@@ -39,7 +39,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 		return nil, err
 	}
 
-	sold := &soldOrders{kinds: kinds, of: map[*Line][]*client.Order{}}
+	sold := &soldOrders{kinds: kinds, byLine: map[*Line][]*client.Order{}}
 	for _, l := range p.Lines {
 		for _, part := range l.Parts() {
 			if err := s.addPart(ctx, p, l, part, sold); err != nil {
@@ -73,12 +73,12 @@ func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, sol
 		return err
 	}
 	if len(family) == 0 {
-		sold.never = append(sold.never, part)
+		sold.unsoldParts = append(sold.unsoldParts, part)
 		return nil
 	}
 
 	sold.add(family)
-	sold.of[l] = append(sold.of[l], family...)
+	sold.byLine[l] = append(sold.byLine[l], family...)
 	if sold.paysForGiftCards(p, part) {
 		return s.noteGiftCards(p, sold, family)
 	}
@@ -89,12 +89,12 @@ func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, sol
 // stands in for its orders.
 func (s *Sale) addDeletedPart(ctx context.Context, p *Purchase, part Part, sold *soldOrders) error {
 	if p.SoldAt == 0 { // the stored bill is still the cart's, and does not tell what was sold
-		sold.never = append(sold.never, part)
+		sold.unsoldParts = append(sold.unsoldParts, part)
 		sold.hasDeletedEvent = true
 		return nil
 	}
 	if !sold.paysForGiftCards(p, part) {
-		sold.remember(p.Bill, part.Event)
+		sold.addFromStoredBill(p.Bill, part.Event)
 		return nil
 	}
 
@@ -103,7 +103,7 @@ func (s *Sale) addDeletedPart(ctx context.Context, p *Purchase, part Part, sold 
 		return err
 	}
 	sold.hasCardInDoubt = sold.hasCardInDoubt || isInDoubt
-	sold.remember(bill, part.Event)
+	sold.addFromStoredBill(bill, part.Event)
 	return nil
 }
 
@@ -112,14 +112,14 @@ func (s *soldOrders) paysForGiftCards(p *Purchase, part Part) bool {
 	return p.Payer == "" && s.kinds.isGiftCard(part.Event)
 }
 
-// remember takes the cost of a deleted event from the stored bill, since the core no longer has its orders. The bill
-// has no lines for the event if all its tickets were returned.
-func (s *soldOrders) remember(bill Bill, event string) {
+// addFromStoredBill takes the cost of a deleted event from the stored bill, since the core no longer has its orders.
+// The bill has no lines for the event if all its tickets were returned.
+func (s *soldOrders) addFromStoredBill(bill Bill, event string) {
 	if s.bill.hasEvent(event) { // several parts are of one event
 		return
 	}
 
-	s.over = append(s.over, event)
+	s.deletedEvents = append(s.deletedEvents, event)
 	for i := range bill {
 		if l := &bill[i]; l.Event == event {
 			s.bill.add(l)

@@ -23,7 +23,7 @@ import (
 //  2. In the cart's step Hold, carryPrices pairs the new places with the evenings, and notes each carried price in the
 //     place's line (Line.Evenings).
 //  3. carried lists a line's places at these prices. The step Price then sets them in the core.
-//  4. judgeEvenings checks the result, whenever judgeExchange checks the exchange.
+//  4. judgeEvenings checks the result, whenever checkExchange checks the exchange.
 
 // Reasons why the exchange of a subscription's tickets was refused.
 const (
@@ -67,8 +67,8 @@ func eveningsAt(prices []int64) (evenings []Evening) {
 }
 
 // isEvening reports whether an exchange carries an old ticket's price over. An exchange from 0.4.0 or earlier
-// (isReleased) never does.
-func (pl *Plan) isEvening(t Ticket) bool { return !pl.isReleased && pl.soldIn(t).IsEvening(t) }
+// (hasLegacyRules) never does.
+func (pl *Plan) isEvening(t Ticket) bool { return !pl.hasLegacyRules && pl.soldIn(t).IsEvening(t) }
 
 // mayCarryPrices reports whether new tickets may get a subscription's price. Staff may always give it. A buyer gets it
 // only if the subscription is paid in full, and the bank has taken none of that money back.
@@ -262,7 +262,7 @@ func (s *Sale) allowsSeason(ctx context.Context, pl *Plan, places []SeasonPlace)
 		// Tickets that have got a subscription's price in an earlier exchange cannot be returned (see rightTo).
 		return false, nil
 	}
-	return allows(ctx, s.Ticketing.MayReturn, pl.old, pl.performances())
+	return allows(ctx, s.Ticketing.MayReturn, pl.owner, pl.performances())
 }
 
 // mayExchangePlace reports whether an exchange has the whole of a subscriber's place, or nothing of it. A buyer must

@@ -169,7 +169,7 @@ func (families orderFamilies) orderWithID(id string) *client.Order {
 // pl is the plan of that return. pl.old is the purchase that owns the tickets, pl.valid has all its valid tickets, and
 // pl.Has reports whether the plan returns one of them.
 func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
-	places, err := s.seasonPlaces(ctx, pl.old, pl.valid, pl.families)
+	places, err := s.seasonPlaces(ctx, pl.owner, pl.valid, pl.families)
 	if err != nil {
 		return err
 	}

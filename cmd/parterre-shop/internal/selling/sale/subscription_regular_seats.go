@@ -99,7 +99,7 @@ func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 			return err
 		}
 		at := slices.IndexFunc(seats, func(seat *subscribedSeat) bool { return seat.has(t.Name) })
-		if at < 0 || pl.payer != pl.old { // it is no subscription's ticket, or it came by a transfer
+		if at < 0 || pl.payer != pl.owner { // it is no subscription's ticket, or it came by a transfer
 			pl.refuse(ErrNoSubscription, t)
 			continue
 		}

@@ -84,13 +84,13 @@ func (s *subscribedSeat) ticketType() (commonest string) {
 // RegularSeats returns the seats that a line of a purchase can renew.
 func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client.SeatTicket, error) {
 	// A plan that has only the purchase refunds no ticket.
-	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{old: p}}, l)
+	return s.RegularSeatsAfter(ctx, &Plan{planState: planState{owner: p}}, l)
 }
 
 // RegularSeatsAfter works like [Sale.RegularSeats], but as if a plan had been carried out: the tickets that it refunds
 // do not count as valid. pl.old is the purchase that the plan would change.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
-	seats, err := s.subscribedSeats(ctx, pl.old, l)
+	seats, err := s.subscribedSeats(ctx, pl.owner, l)
 	if err != nil {
 		return nil, err
 	}

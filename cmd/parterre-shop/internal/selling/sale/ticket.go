@@ -44,7 +44,7 @@ func (s *Sale) Tickets(ctx context.Context, p *Purchase) (tickets []Ticket, err 
 			return nil, err
 		}
 
-		l := p.lineWithOrder(part.Hold)
+		l := p.lineOfOrder(part.Hold)
 		identityOf := func(ticket string) identity { return identity{l.ID, part.Event, l.firstNumber(ticket)} }
 		for _, name := range copied.scanned {
 			isScanned[identityOf(name)] = true
@@ -95,9 +95,6 @@ func (s *Sale) readCopiedOrder(ctx context.Context, part Part) (*copiedOrder, er
 	return copied, nil
 }
 
-// lineWithOrder returns the line that has an order, or nil. LineOf looks only at the beginning of a ticket's name.
-func (p *Purchase) lineWithOrder(order string) *Line { return p.LineOf(order + "-") }
-
 // CopyOf returns an order of a deleted event from the shop's copy, with its buyer and the places that it has lost. If
 // the copy lacks the order, the result has only its event and ID.
 func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Order, error) {
@@ -116,7 +113,7 @@ func (s *Sale) CopyOf(ctx context.Context, p *Purchase, part Part) (*client.Orde
 // codes.
 func (s *Sale) removedFrom(ctx context.Context, p *Purchase, part Part) ([]client.RemovedPlace, error) {
 	// A ticket with a new code has the same number in a later order of its line.
-	parts := p.PartsOf(p.lineWithOrder(part.Hold))
+	parts := p.PartsOf(p.lineOfOrder(part.Hold))
 	isReissued := map[string]bool{}
 	for _, later := range parts[slices.Index(parts, part)+1:] {
 		if later.Event != part.Event {
@@ -198,7 +195,7 @@ func CompareLabels(a, b string) int {
 func (s *Sale) ScanTimes(ctx context.Context, p *Purchase, tickets []Ticket) (map[string]time.Time, error) {
 	all := map[string]time.Time{}
 	for _, part := range p.Parts() {
-		l := p.lineWithOrder(part.Hold)
+		l := p.lineOfOrder(part.Hold)
 		names := map[string]string{} // the present names, by first number
 		for _, t := range tickets {
 			if t.Event == part.Event && p.LineOf(t.Name) == l {

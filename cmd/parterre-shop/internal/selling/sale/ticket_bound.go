@@ -15,7 +15,7 @@ var ErrBound = errors.New("sale: the tickets stay with their buyer")
 // checkUnbound returns ErrBound if one of the named tickets of a purchase stays with its buyer.
 func (s *Sale) checkUnbound(ctx context.Context, p *Purchase, tickets []string) error {
 	for _, part := range p.Parts() { // a part is one order of the purchase, at one event
-		if len(part.own(tickets)) == 0 { // none of the named tickets is in this order
+		if len(part.ticketsAmong(tickets)) == 0 { // none of the named tickets is in this order
 			continue
 		}
 

@@ -49,13 +49,13 @@ type renaming struct {
 // moves since the last settling. The caller stores the purchase, and passes the moves to renameAnswers.
 func (p *Purchase) followMoves(sold *soldOrders) (moves []renaming) {
 	for _, l := range p.Lines {
-		moves = append(moves, l.updateMoved(lineage{p, sold.of[l]})...)
+		moves = append(moves, l.updateMoved(lineage{p, sold.byLine[l]})...)
 	}
 
-	// p.codeTickets has the tickets that use the code, each under the key that useOf gives.
-	for i, use := range p.codeTickets {
+	// p.assignedUses has the tickets that use the code, each under the key that useOf gives.
+	for i, use := range p.assignedUses {
 		if at := slices.IndexFunc(moves, func(r renaming) bool { return r.line.useOf(r.from) == use }); at >= 0 {
-			p.codeTickets[i] = moves[at].line.useOf(moves[at].to)
+			p.assignedUses[i] = moves[at].line.useOf(moves[at].to)
 		}
 	}
 	return moves
