@@ -1,11 +1,13 @@
 package cluster
 
 import (
+	"context"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -41,5 +43,32 @@ func TestAChangeOfKeysWaitsForTheMembersWithinReach(t *testing.T) {
 				t.Errorf("%+v: after %v it names %v", c, time.Since(began), waits)
 			}
 		})
+	}
+}
+
+// countingContext counts the waits that watch it.
+type countingContext struct {
+	context.Context
+	waits int
+}
+
+func (c *countingContext) Done() <-chan struct{} {
+	c.waits++
+	return c.Context.Done()
+}
+
+func TestTheWaitForTheOwnKeysEndsWithItsContext(t *testing.T) {
+	n := &Node{}
+	n.access.table.Store(access.Unknown())
+	ended, cancel := context.WithCancel(t.Context())
+	cancel()
+
+	ctx := &countingContext{Context: ended}
+	if n.awaitOwnAccess(ctx, &access.Change{ID: "never applied"}) {
+		t.Error("the change counts as applied")
+	}
+	// A sleep of a paused process may find its timer expired too, and so be followed by another.
+	if ctx.waits > 10 {
+		t.Errorf("it began %d waits after its context had ended", ctx.waits)
 	}
 }
