@@ -22,7 +22,7 @@ import (
 // passes in May and fails in June. So only June gets GroupDo, to remember its refusal, and nothing is held in May.
 //
 // The events remember their answers under the request's idempotency key, so the trial of a retry gets those answers
-// again, marked as Replayed. Confirmations have further rules: see grouppayments.go.
+// again, marked as Replayed. Confirmations have further rules: see grouppayments.go and groupretries.go.
 
 // groupDecision is one command about a group while it is decided.
 type groupDecision struct {

@@ -64,6 +64,13 @@ func (rs *rooms) occupy(slot uint8, room *waitroom.Room) {
 	rs.used |= onlyRoom(slot)
 }
 
+// setLevel sets the feature level whose rules the rooms follow.
+func (rs *rooms) setLevel(level uint8) {
+	for _, room := range rs.each(rs.used) {
+		room.At(level)
+	}
+}
+
 // revision returns a number that rises with each change that a view shows. It includes the revisions of deleted rooms,
 // so that it does not fall when a room is deleted.
 func (rs *rooms) revision() uint64 {
