@@ -27,7 +27,7 @@ func holds(n int) *Many {
 // answerWith ends an attempt with these decisions, as a group does, and returns what run learns of it.
 func answerWith(m *Many, answers ...seatmap.Answer) error {
 	for i, a := range answers {
-		m.Results[m.first+i].Answer = a
+		m.Results[m.firstUndecided+i].Answer = a
 	}
 	m.batch.Decided = len(answers)
 	m.batch.Done(&m.batch)
@@ -45,7 +45,7 @@ func TestAfterAnUnknownOutcomeOverloadIsNoRefusal(t *testing.T) {
 	m.Commands[1].Request.Op = seatmap.OpGetHold
 	m.handleFailure(raftlog.ErrOutcomeUnknown)
 	m.handleFailure(errors.New("unreadable")) // the commands now travel one by one
-	if !m.handleFailure(raftlog.ErrOverloaded) || m.first != 0 {
+	if !m.handleFailure(raftlog.ErrOverloaded) || m.firstUndecided != 0 {
 		t.Errorf("after an unknown outcome: ended with %v", m.Errs)
 	}
 	m.fail(m.refusal)
@@ -70,7 +70,8 @@ func TestAfterAnUnknownOutcomeAnswersThatNoKeyRemembersAreNotBelieved(t *testing
 	}
 	m := holds(1)
 	m.handleFailure(raftlog.ErrOutcomeUnknown)
-	if err := answerWith(m, seatmap.Answer{Code: seatmap.CodeOverloaded}); !m.handleFailure(err) || m.first != 0 {
+	overloaded := seatmap.Answer{Code: seatmap.CodeOverloaded}
+	if err := answerWith(m, overloaded); !m.handleFailure(err) || m.firstUndecided != 0 {
 		t.Errorf("a single command for a full event: %v, %v, want another attempt", err, m.Errs)
 	}
 }
@@ -128,7 +129,7 @@ func TestACallerThatLeavesTakesAnAnswerThatHasArrivedOrLeavesTheBatchAlone(t *te
 	m := holds(1)
 	m.leave = over
 	m.handleFailure(m.await())
-	if !m.abandoned || !m.unknown(0) || m.Commands[0].Request.CallerKey {
+	if !m.abandoned || !m.mayHaveEffect(0) || m.Commands[0].Request.CallerKey {
 		t.Errorf("without an answer: %+v, %+v", m.attempts, m.Commands[0].Request)
 	}
 	m.batch.Done(&m.batch) // the late answer must not block its group
@@ -138,7 +139,7 @@ func TestOnlyASingleDroppedWriteIsSentAgain(t *testing.T) {
 	m := holds(1)
 	m.Results[0].Dropped = true
 	err := answerWith(m, seatmap.Answer{})
-	if err == nil || !m.handleFailure(err) || m.first != 0 {
+	if err == nil || !m.handleFailure(err) || m.firstUndecided != 0 {
 		t.Fatalf("a single write gets no further attempt: %v", err)
 	}
 
@@ -165,7 +166,7 @@ func TestResultsThatWaitForAnotherAttemptShareTheNodesRoom(t *testing.T) {
 	node := first.node
 	for _, m := range []*Many{first, second} {
 		m.node, m.Done = node, func(*Many) {}
-		m.Results[0].Answer, m.first = large, 1
+		m.Results[0].Answer, m.firstUndecided = large, 1
 	}
 
 	for range 2 {

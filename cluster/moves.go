@@ -31,7 +31,7 @@ type move struct {
 	To   string `json:"to"`
 }
 
-// addressOf returns the current address of a member whose address in the member list is peer.
+// addressOf returns the current address of a member whose address in the member list is listed.
 func (m *moves) addressOf(node, listed string) string {
 	if m == nil {
 		return listed

@@ -20,7 +20,7 @@ type reportedLeader struct {
 	http string // the peer's public address; "" = not reported
 }
 
-// stateOf is the newest state that this node knows of a peer.
+// peerState is the newest state that this node knows of a peer.
 type peerState struct {
 	report     report
 	receivedAt time.Time // when a report came in, whichever side asked

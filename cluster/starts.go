@@ -180,7 +180,7 @@ func Moved(dir string) error {
 	return s.update(func(r *startsRecord) { r.Created = "" })
 }
 
-// update does what replace does, and takes the lock for it.
+// update takes the lock, and calls updateLocked.
 func (s *starts) update(alter func(*startsRecord)) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
