@@ -19,7 +19,7 @@ type page struct {
 }
 
 // pageQuery reads the query parameters limit and after. after is the name of the last row that the client has, of at
-// most maxAfterBytes. further lists other allowed parameters. page refuses the request on a node that has just started
+// most maxAfterBytes. further lists other allowed parameters. It refuses the request on a node that has just started
 // and has not caught up.
 func (a *api) pageQuery(r *request, maxAfterBytes int, further ...string) page {
 	values := r.query(append(further, "limit", "after")...)

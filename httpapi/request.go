@@ -85,7 +85,7 @@ func (a *api) serve(target *route) gin.HandlerFunc {
 	}
 }
 
-// firstHeader returns a header's first value, or "" if it is not set. name must be canonical: unlike Header.Get, first
+// firstHeader returns a header's first value, or "" if it is not set. name must be canonical: unlike Header.Get, it
 // does not convert it.
 func firstHeader(h http.Header, name string) string {
 	if values := h[name]; len(values) > 0 {

@@ -31,7 +31,7 @@ type reloader struct {
 	level         *slog.LevelVar
 	certificates  map[string]*certificates
 	failures      map[string]string // by port: the error of the last poll
-	startSettings *Config           // the settings at the start
+	startSettings *Config
 	startedAt     time.Time
 	facts         atomic.Pointer[cluster.Facts]
 	accessLog     accessLog

@@ -81,7 +81,8 @@ func (p Place) listCopies(ctx context.Context) ([]Name, error) {
 }
 
 // Prune deletes old copies after one was sent. A copy is recent for so many days, or for ever if days is 0. hasShop
-// says whether the sender has the shop.
+// says whether the sender has the shop. The sender keeps its newest 48 copies, and the last of each recent day. Other
+// servers keep their recent copies, and their newest unless the sender has the shop.
 func (p Place) Prune(ctx context.Context, sent Name, days int, hasShop bool) error {
 	names, err := p.Names(ctx, sent.At)
 	if err != nil {

@@ -34,7 +34,7 @@ func TestSetupPromotesOnlyToThreeOrFiveVotersAndSaysWhatIsMissing(t *testing.T) 
 		}
 		r := membershipOf(members)
 		got := r.describe("n2")
-		if r.reachesThreeOrFive(len(r.caughtUp)) {
+		if r.canGrowNow() {
 			got = "promotes"
 		}
 		if !strings.Contains(got, want) {

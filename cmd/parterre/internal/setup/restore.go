@@ -265,7 +265,7 @@ type laterOrders struct {
 	err     error
 }
 
-// collect collects an entry's changes to orders.
+// collect adds an entry's changes of orders to the list.
 func (l *laterOrders) collect(index uint64, nowMillis int64, changes []byte) {
 	entry := &journal.Entry{Index: index, NowMillis: nowMillis, Changes: changes}
 	const allEvents = ""
