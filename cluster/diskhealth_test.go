@@ -12,7 +12,7 @@ func writing(usual ...time.Duration) (peers []diskReport) {
 	return peers
 }
 
-// lookFor runs the judge for a duration on a disk of a cluster of three.
+// lookFor runs the assessor for a duration on a disk of a cluster of three.
 func (j *diskAssessor) lookFor(d time.Duration, write uint64, usual time.Duration, peers []diskReport) diskVerdict {
 	for range d / healthInterval {
 		j.assess(write, usual, peers, 2)

@@ -180,7 +180,7 @@ func TestALeaderThatMissesItsRemovalHandsOver(t *testing.T) {
 	c.RemoveNode(1)
 }
 
-// The leader that accepted the order dies at once. The next leader completes the order.
+// The leader that accepted the request dies at once. The next leader completes the request.
 func TestAChangeIsFinishedByTheNextLeader(t *testing.T) {
 	t.Parallel() // it mostly waits
 	for _, change := range []string{"add", "promote", "remove"} {

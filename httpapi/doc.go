@@ -11,7 +11,7 @@
 //	receive     read the whole body first, so that a slow sender takes no slot (receive.go)
 //	admit       take a slot in the class, or answer 429 (admission.go)
 //	handle      the route's handler; routes are in one table (routes.go)
-//	  read      path, query, key and body; an unknown field or a wrong type is 422 (params.go, idempotency.go, decode_fields.go)
+//	  read      path, query, key and body; an unknown field or a wrong type is 422 (params.go, decode_fields.go)
 //	  check     the buyer, an override, allotments and the waiting room's pass, for every kind of route (check.go)
 //	  decide    the cluster decides; ctx ends after Limits.RequestTimeout (decide.go)
 //	  answer    JSON or msgpack by Accept, in one Write, with Content-Length
