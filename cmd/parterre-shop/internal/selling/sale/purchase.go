@@ -55,88 +55,113 @@ type Request struct {
 	Old *record.Old `json:"old,omitempty"`
 }
 
-// Purchase is a row of the table purchases. Its amounts are in minor units of its Currency.
+// Purchase is a row of the table purchases. Its amounts are in minor units of its Currency, and its times in Unix
+// milliseconds. Its fields are grouped by topic.
 type Purchase struct {
-	ID, Step, Event, Language string
-	Busy                      bool // the step is being made now
-	isRetried                 bool // the step has failed before
-	Request                   Request
-	Lines                     []*Line // extras come last. Event and Hold are the first line's
-	Hold                      string
-	// Refused has the lines that left the cart with its last change, or the line for which the sale was undone.
-	Refused             []Refusal
-	Joined              string // set if this row's places went into another cart: that cart's ID
-	Bill                Bill   // what it costs
-	Payer               string // the purchase that paid for tickets which were passed on
-	Created, PayUntil   int64  // in milliseconds, as all times here
-	Payment, PaymentURL string
-	Provider            string // the name of the provider that has the payment, if HasProvider
-	Method              string // as [pay.Payment.Method], once it is settled
-	RefundUntil         int64  // when that method stops taking refunds; 0 = no limit is known
-	Currency            string
-	Amount              int64
-	Captured, Refunded  int64
-	Unfunded            int64    // the part of Refunded that waits until the seller's balance covers it
-	Owed                int64    // what the buyer should get back, and the provider did not send
-	Outstanding         int64    // a debt outside the provider: above 0 the buyer owes it, below 0 staff do
-	ChargedBack         int64    // what the buyer's bank has taken back
-	SoldAt              int64    // 0 = it never came to tickets
-	Reason              string   // why it has ended without tickets, or why its last change was refused
-	Cancelling          []string // the tickets that the step Cancel or Swap is to cancel
-	Origin              string   // a keyed hash of where the buyer's connection came from
+	// The purchase and its progress.
 
-	Edition  string     // the generation of its links; their signatures cover it (purchase_links.go)
-	Reissued []NewOrder // the orders that its tickets have moved to for new codes, each after the order that had them
-	oldCodes string     // the events whose tickets have yet to get new codes, with spaces between them
+	ID        string
+	Step      string
+	Busy      bool   // a worker is running the step now
+	isRetried bool   // the step has failed before
+	round     int    // part of the idempotency keys; it rises when new keys are needed, as for a new choice
+	Created   int64  // when it began
+	SoldAt    int64  // when it was sold; 0 = it never came to tickets
+	Reason    string // why it has ended without tickets, or why its last change was refused
 
-	Import string // the name of the import that it belongs to; "" = none, or it was refused or taken back
+	// The buyer.
 
-	// Billing is Invoiced, Withheld or Lapsed; "" = it gets no invoices.
-	Billing string
-	// Payments did not go through the provider. Captured and Refunded do not count them.
-	Payments Payments
+	sealed   sealedPerson // name, mail address and customer ID, as the table people stores them
+	Language string
+	Origin   string // a keyed hash of where the buyer's connection came from
+	Edition  string // the generation of its links; their signatures cover it (purchase_links.go)
 
-	Code      string // its promo code, as the key of a row in the table codes; "" = none
-	CodeUses  int64  // how many places have the code
-	CodeLimit int64  // how many uses were left for its buyer at the checkout; below 0 = no limit is known
-	Discount  int64  // what the code takes off in all; the lines keep their list prices
-	GiftCard  string // the gift card that is to pay at the checkout
+	// The cart.
 
-	// Worth is the value of the old tickets that an exchange gives back. Credit is the part of that value which will
-	// pay for this cart. Once the old tickets are cancelled, the credit is among the Payments instead.
-	Worth, Credit int64
-	isSwapped     bool // the exchange has cancelled the old tickets
+	Request     Request
+	Lines       []*Line   // extras come last
+	Event, Hold string    // of the first line
+	Refused     []Refusal // the lines that left with the last change, or the line for which the sale was undone
+	Joined      string    // set if this row's places went into another cart: that cart's ID
+	Currency    string
+	Amount      int64 // what the cart costs
+	Bill        Bill  // what the purchase costs, line by line
+	PayUntil    int64 // when the time for paying ends
 
+	// The online payment.
+
+	Payment     string // its ID at the provider, or AtTill or ByInvoice; "" = none was asked for
+	PaymentURL  string // the provider's page
+	Provider    string // the name of the provider that has the payment, if HasProvider
+	askedAt     int64  // when the payment page was opened
+	Method      string // as [pay.Payment.Method], once it is settled
+	RefundUntil int64  // when that method stops taking refunds; 0 = no limit is known
+	hasMarks    bool   // the provider has reported a refund or a dispute
+
+	// The result of settling.
+
+	Captured    int64 // what the provider has taken
+	Refunded    int64 // what the provider has given back
+	Unfunded    int64 // the part of Refunded that waits until the seller's balance covers it
+	ChargedBack int64 // what the buyer's bank has taken back
+	Owed        int64 // what the buyer should get back, and the provider did not send
+	Outstanding int64 // a debt outside the provider: above 0 the buyer owes it, below 0 staff do
+
+	// Money outside the provider, and invoices.
+
+	Payments Payments // Captured and Refunded do not count these
+	GiftCard string   // the gift card that is to pay at the checkout
+	Billing  string   // Invoiced, Withheld or Lapsed; "" = it gets no invoices
+	dueFor   int64    // when its event began as PayUntil was set for an invoice; 0 = it had no date
+
+	// Cases for staff (settle_cases.go).
+
+	hasCases         bool  // it has a case, open or settled
+	isHandledByStaff bool  // staff have settled it while it was stuck
+	unclaimed        int64 // what staff were to give back, and have settled without paying
+
+	// The promo code (promo.go).
+
+	Code         string   // the key of a row in the table codes; "" = none
+	CodeUses     int64    // how many places have the code
+	CodeLimit    int64    // how many uses were left for its buyer at the checkout; below 0 = no limit is known
+	Discount     int64    // what the code takes off in all; the lines keep their list prices
 	assignedUses []string // the tickets that have the code's uses, as useOf names them; nil = not assigned yet
 	borrowed     []string // the same for the old tickets whose uses an exchange has borrowed
 
-	// ReservedUntil is the deadline of a reservation, also after it is paid or has ended; 0 = it was none.
-	ReservedUntil int64
+	// Changes of sold tickets.
+
+	Cancelling []string   // the tickets that the step Cancel or Swap is to cancel
+	Payer      string     // the purchase that paid for its tickets, if they were passed on to this one
+	Reissued   []NewOrder // the orders that its tickets have moved to for new codes, each after their former order
+	oldCodes   string     // the events whose tickets have yet to get new codes, with spaces between them
+
+	// An exchange (exchange.go).
+
+	Worth     int64 // the value of the old tickets that it gives back
+	Credit    int64 // the part of Worth that will pay for this cart; after the swap it is among the Payments instead
+	isSwapped bool  // it has cancelled the old tickets
+
+	// A reservation (reservation.go).
+
+	ReservedUntil int64 // its deadline, also after it is paid or has ended; 0 = it was no reservation
 	reservedFor   int64 // when its first performance began as that deadline was set; 0 = it had no date
 
-	dueFor  int64 // when its event began as PayUntil was set for an invoice; 0 = it had no date
-	askedAt int64 // when the payment page was opened
-	round   int   // part of the idempotency keys; it rises when new keys are needed, as for a new choice
+	// Imports and recoveries (import.go, repair.go).
 
-	isHandledByStaff bool        // staff have settled it while it was stuck
-	hasOtherNames    bool        // the core knows its buyer by another name in some of its orders
-	justReadOrders   *soldOrders // its orders, once the step Settle has read them
-
-	accepted *acceptedPlan // the terms of its refund, once the step Cancel has read them
-
+	Import   string // the name of the import that it belongs to; "" = none, or it was refused or taken back
 	recorded int64  // how often its record was rewritten
 	doubted  int64  // when a recovery found that staff must decide before money goes back; 0 = they need not
 	lost     []Part // its orders that a restored cluster lacks
-	hasCases bool   // it has a case for staff, open or settled
 
-	unclaimed int64 // what staff were to give back, and have settled without paying
+	// Notes of the present request or worker. Find sets none of them.
 
-	IsNew bool // Start has just created it, and did not find it from an earlier request
-
-	sealed   sealedPerson  // its buyer's name, mail address and customer ID, as the table people stores them
-	hasMarks bool          // the provider has reported a refund or a dispute
-	justPaid *pay.Payment  // as this worker read it before the step Confirm; nil = it has to be read
-	justSold *client.Order // as this worker got it in the step Confirm; nil = it has to be read
+	IsNew          bool          // Start has just created it, and did not find it from an earlier request
+	justPaid       *pay.Payment  // as this worker read it before the step Confirm; nil = it has to be read
+	justSold       *client.Order // as this worker got it in the step Confirm; nil = it has to be read
+	justReadOrders *soldOrders   // its orders, once the step Settle has read them
+	hasOtherNames  bool          // the core knows its buyer by another name in some of its orders
+	accepted       *acceptedPlan // the terms of its refund, once the step Cancel has read them
 }
 
 // HasProvider reports whether the provider was asked for a payment.

@@ -36,11 +36,8 @@ func (s *Sale) Find(ctx context.Context, id string) (*Purchase, error) {
 	return p, nil
 }
 
-// readRow reads a purchase without its payments.
-func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPayments bool, err error) {
-	p = &Purchase{ID: id}
-	var old oldRow
-	err = db.QueryRowContext(ctx, `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
+// selectRow reads the purchase $1. The kinds of cases $2 and $3 are CaseStuck and CaseGiveBack.
+const selectRow = `select step, busy = 1, tries > 0, event, language, request, places, hold, extras, payer,
 		pay_until, payment, payment_url, currency, amount, captured, refunded, sold_at, reason, cancelling, origin,
 		season, bill, asked_at, unfunded, owed, outstanding, charged_back, billing, due_for, imported,
 		code, code_uses, code_limit, discount, gift_card, provider, created, marks != '', edition, reissued,
@@ -51,18 +48,41 @@ func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPaym
 		exists (select 1 from money_cases where purchase = $1),
 		(select cast(coalesce(sum(c.amount), 0) as bigint) from money_cases c
 			where c.purchase = $1 and kind = $3 and settled_at > 0)
-		from purchases left join people using (purchase) where purchases.purchase = $1`, id, CaseStuck, CaseGiveBack).
-		Scan(&p.Step, &p.Busy, &p.isRetried, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&old.places}, &p.Hold,
-			asJSON{&old.extras}, &p.Payer,
-			&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
-			&p.Reason, asJSON{&p.Cancelling}, &p.Origin, asJSON{&old.season}, asJSON{&p.Bill},
-			&p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack, &p.Billing, &p.dueFor, &p.Import,
-			&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
-			&p.Edition, asJSON{&p.Reissued}, &p.oldCodes, asJSON{&p.assignedUses}, asJSON{&p.borrowed},
-			&hasPayments, &p.sealed.name, &p.sealed.mail, &p.sealed.customer, &p.ReservedUntil, &p.reservedFor,
-			&p.isHandledByStaff,
-			asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped,
-			&p.recorded, &p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil, &p.hasCases, &p.unclaimed)
+		from purchases left join people using (purchase) where purchases.purchase = $1`
+
+// readRow reads a purchase without its payments. It returns a purchase even with an error: if there is no row, that
+// purchase has only its ID and an empty line.
+func readRow(ctx context.Context, db rowReader, id string) (p *Purchase, hasPayments bool, err error) {
+	p = &Purchase{ID: id}
+	var old oldRow
+
+	// Each paragraph has the columns of one line of selectRow.
+	err = db.QueryRowContext(ctx, selectRow, id, CaseStuck, CaseGiveBack).Scan(
+		&p.Step, &p.Busy, &p.isRetried, &p.Event, &p.Language, asJSON{&p.Request}, asJSON{&old.places}, &p.Hold,
+		asJSON{&old.extras}, &p.Payer,
+
+		&p.PayUntil, &p.Payment, &p.PaymentURL, &p.Currency, &p.Amount, &p.Captured, &p.Refunded, &p.SoldAt,
+		&p.Reason, asJSON{&p.Cancelling}, &p.Origin,
+
+		asJSON{&old.season}, asJSON{&p.Bill}, &p.askedAt, &p.Unfunded, &p.Owed, &p.Outstanding, &p.ChargedBack,
+		&p.Billing, &p.dueFor, &p.Import,
+
+		&p.Code, &p.CodeUses, &p.CodeLimit, &p.Discount, &p.GiftCard, &p.Provider, &p.Created, &p.hasMarks,
+		&p.Edition, asJSON{&p.Reissued},
+
+		&p.oldCodes, asJSON{&p.assignedUses}, asJSON{&p.borrowed}, &hasPayments, &p.sealed.name, &p.sealed.mail,
+
+		&p.sealed.customer, &p.ReservedUntil, &p.reservedFor,
+
+		&p.isHandledByStaff, // it has a settled CaseStuck
+
+		asJSON{&p.Lines}, asJSON{&p.Refused}, &p.Joined, &p.round, &p.Worth, &p.Credit, &p.isSwapped, &p.recorded,
+		&p.doubted, asJSON{&p.lost}, &p.Method, &p.RefundUntil,
+
+		&p.hasCases,
+
+		&p.unclaimed, // the sum of its settled cases of the kind CaseGiveBack
+	)
 
 	if len(p.Lines) == 0 { // the row is from release 0.3.0 or earlier
 		p.Lines = old.lines(p)
