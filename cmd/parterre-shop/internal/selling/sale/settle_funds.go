@@ -74,29 +74,48 @@ func (f funds) surplusOver(total int64) (s surplus) {
 	// If staff have paid out more than they took, the provider gives back that much less.
 	s.refund = max(0, min(left, f.provider+min(0, byHand)))
 	s.byHand = min(left-s.refund, max(0, byHand))
-	f.shareAmongCards(&s, min(left-s.refund-s.byHand, f.gifts))
+
+	// Staff pay out the shares of returned and of undecided cards, since nobody could spend the money on such a card.
+	cards := f.shareAmongCards(min(left-s.refund-s.byHand, f.gifts))
+	s.byHand += cards.returned + cards.undecided
+	s.undecided = cards.undecided
+	s.toGiftCard = cards.valid
+	s.blocked = cards.blocked
 	return s
 }
 
-// shareAmongCards adds amount, which gift cards have paid, to the surplus s. The shares of returned and of undecided
-// cards come first. Staff pay these out, since nobody could spend the money on such a card. Valid cards follow, and
-// cards that are blocked for fraud come last. If a returned card has paid 10.00 and a valid one 20.00, an amount of
-// 25.00 is 10.00 from staff and 15.00 to the valid card.
-func (f funds) shareAmongCards(s *surplus, amount int64) {
-	// Staff may have paid out more than the provider and the tills have taken. That excess, paidOut, was the gift
-	// cards' money, and has used up their shares in the same order. take returns how much of amount the rest of a share
-	// covers, and lowers amount by that.
-	paidOut := max(0, -f.provider-f.byHand())
-	take := func(share int64) int64 {
-		taken := min(amount, max(0, share-paidOut))
-		amount -= taken
-		paidOut = max(0, paidOut-share)
-		return taken
-	}
+// cardShares is an amount that is divided by the states of the gift cards which have paid it.
+type cardShares struct{ returned, undecided, valid, blocked int64 }
 
-	s.byHand += take(f.returned)
-	s.undecided = take(f.undecided)
-	s.byHand += s.undecided
-	s.toGiftCard = take(f.gifts - f.returned - f.undecided - f.blocked)
-	s.blocked = amount
+// shareAmongCards divides an amount that goes back among the gift cards that have paid. Returned cards come first, then
+// undecided and then valid ones, each up to what they have paid. Cards that are blocked for fraud get the rest.
+//
+// Say a returned card has paid 10.00, and a valid one 20.00. An amount of 15.00 is then 10.00 for the returned card and
+// 5.00 for the valid one. If staff have paid out 4.00 of the cards' money before, it is 6.00 and 9.00.
+func (f funds) shareAmongCards(amount int64) (shares cardShares) {
+	// Staff may have paid out more than the provider and the tills have taken. That excess was the cards' money.
+	refund := cardRefund{left: amount, paidOut: max(0, -f.provider-f.byHand())}
+
+	shares.returned = refund.takeFor(f.returned)
+	shares.undecided = refund.takeFor(f.undecided)
+	shares.valid = refund.takeFor(f.gifts - f.returned - f.undecided - f.blocked)
+	shares.blocked = refund.left
+	return shares
+}
+
+// cardRefund is a refund while it is divided among groups of gift cards, one group after the other.
+type cardRefund struct {
+	left    int64 // the part of the refund that no group has got yet
+	paidOut int64 // the part of staff's earlier payouts that no group has accounted for yet
+}
+
+// takeFor returns the part of the refund for the next group of cards, which has paid a sum. Earlier payouts count
+// against that sum first.
+func (r *cardRefund) takeFor(paid int64) int64 {
+	refundable := max(0, paid-r.paidOut)
+	r.paidOut = max(0, r.paidOut-paid)
+
+	taken := min(r.left, refundable)
+	r.left -= taken
+	return taken
 }
