@@ -65,8 +65,7 @@ func (s *Sale) openStuckCase(p *Purchase, why string) func(*sql.Tx) error {
 // nil unless the purchase is sold, its cost is known, and staff have taken over its money.
 func (s *Sale) updateHeldCase(ctx context.Context, p *Purchase) (func(*sql.Tx) error, error) {
 	cost, isCostKnown := p.presentCost()
-	haveStaffTakenOver := p.isHandledByStaff
-	if p.SoldAt == 0 || !isCostKnown || !haveStaffTakenOver {
+	if p.SoldAt == 0 || !isCostKnown || !p.isHandledByStaff {
 		return nil, nil
 	}
 

@@ -20,7 +20,7 @@ import (
 // while any line has tickets, even if the line that was charged is returned. A restored purchase has no bill that would
 // show this, and would refund the fee. So the record names the fee's event in advance (keptFeeOf).
 func (s *Sale) recordChange(ctx context.Context, p *Purchase) error {
-	sold, err := s.sold(ctx, p) // the purchase's orders; sold.of has the family of each line
+	sold, err := s.sold(ctx, p) // the purchase's orders; sold.byLine has the family of each line
 	if err != nil {
 		return err
 	}

@@ -181,12 +181,14 @@ func countUpTo(tx *sql.Tx, printed string, used int64) (gap int64, err error) {
 	}
 
 	// For example, if 40 invoices were issued and printed has the count 43, the gap has the two numbers 41 and 42.
+	// The counter then goes to 42 with numberIsNext, and to 43 with numberIsTaken.
 	gap = count - 1 - issued
-	if gap+used <= 0 { // the counter is there already, as in a repeated recovery
+	newIssued := count - 1 + used
+	if newIssued <= issued { // the counter is there already, as in a repeated recovery
 		return 0, nil
 	}
 	_, err = tx.Exec(`insert into invoice_series (series, issued) values ($1, $2)
-		on conflict (series) do update set issued = excluded.issued`, series, count-1+used)
+		on conflict (series) do update set issued = excluded.issued`, series, newIssued)
 	if err != nil {
 		return 0, err
 	}

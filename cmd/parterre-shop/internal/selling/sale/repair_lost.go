@@ -48,7 +48,7 @@ func (s *Sale) keepsWhatIsLeft(ctx context.Context, p *Purchase) (bool, error) {
 }
 
 // sellWhatIsLeft marks a purchase as sold with the orders that it still has, and returns the step Settle to run again.
-// sold.never has the parts for which the core has no order. They are listed as lost, and their money waits for staff.
+// The parts for which the core has no order (sold.unsoldParts) are listed as lost, and their money waits for staff.
 func (p *Purchase) sellWhatIsLeft(sold *soldOrders) jobs.Next {
 	p.leaveOut(sold.unsoldParts)
 	p.Refused = nil
@@ -94,8 +94,7 @@ func (c *Case) endDoubt(tx *sql.Tx) error {
 // addLost adds to sold.bill and sold.total what a purchase must still pay for orders that the cluster has lacked since
 // a recovery. It also ends the gift cards of those orders.
 //
-// It skips the events in sold.over, which the core has deleted since they are long over. Their lines were taken from
-// the stored bill already, and must not count twice.
+// It skips sold.deletedEvents: their lines were taken from the stored bill already, and must not count twice.
 func (s *Sale) addLost(ctx context.Context, p *Purchase, sold *soldOrders) error {
 	// The stored bill may have one sum in place of lines that are lost. It has the category restoredSum, and stays due.
 	for _, l := range p.Bill {

@@ -22,8 +22,8 @@ import (
 //  2. checkAgain sends it to the step Hold (cart_hold.go).
 //  3. That step calls keepReserved, which ends the reservation if its deadline has passed. Otherwise keepLine gives up
 //     each line's places at events that are off, and takes its lost holds again (reservation_retake.go).
-//  4. The step Hold goes on as for any cart. Near its end it calls extendReserved, which extends the holds, and rest,
-//     which sets the next wait in the step Cart.
+//  4. The step Hold goes on as for any cart. Near its end it calls extendReserved, which extends the holds, and
+//     shortenWait, which sets the next wait in the step Cart.
 //
 // A [Part] is one hold of a line. A hold is "lost" if the core no longer has it, as after it has expired. An event is
 // "off" if it is deleted, or cancelled for good.

@@ -20,7 +20,7 @@ type soldOrders struct {
 	total         int64                     // the cost, including fees, and whatever stays due for ended tickets
 	fees          int64                     // the part of the total that is fees per order
 	bill          Bill
-	unsoldParts   []Part       // the parts without an order, such as events of a season that were cancelled before the sale
+	unsoldParts   []Part       // the parts without an order, as at a date that was cancelled before the sale
 	cards         []codes.Code // the valid gift cards among the places
 	deletedEvents []string     // events that the core has forgotten, since they are long over
 	kinds         eventKinds
@@ -28,7 +28,7 @@ type soldOrders struct {
 
 	keptFeeOf       string // the event whose fee stays due for the other lines; "" = there is none
 	hasCardInDoubt  bool   // the bill may still charge a cancelled gift card whose event is deleted
-	hasDeletedEvent bool   // a part in never was deleted with its event, so it is unknown whether it was sold
+	hasDeletedEvent bool   // the event of one of the unsoldParts was deleted, so that part may have been sold
 }
 
 // sold reads the purchase's orders, and the orders that were split off from them. This buyer pays for those too,
@@ -63,7 +63,7 @@ func (s *Sale) sold(ctx context.Context, p *Purchase) (*soldOrders, error) {
 }
 
 // addPart reads the orders of one part of a line, and adds them to sold. A part without an order is listed in
-// sold.never. For gift cards it also ends the cards whose tickets are cancelled (giftcard_sold.go).
+// sold.unsoldParts. For gift cards it also ends the cards whose tickets are cancelled (giftcard_sold.go).
 func (s *Sale) addPart(ctx context.Context, p *Purchase, l *Line, part Part, sold *soldOrders) error {
 	family, err := s.family(ctx, p, l, part)
 	if client.CodeOf(err) == client.CodeUnknownEvent {

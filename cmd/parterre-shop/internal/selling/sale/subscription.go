@@ -197,11 +197,11 @@ func (s *Sale) isCalledOff(ctx context.Context, l *Line, first *client.Event) (b
 	return false, nil
 }
 
-// leaveOut removes the parts in never from their lines. These are holds that did not become orders, as at an event of a
+// leaveOut removes some parts from their lines. These are holds that did not become orders, as at an event of a
 // season that was cancelled before anybody paid. A line that would have no part left stays as it is.
-func (p *Purchase) leaveOut(never []Part) {
+func (p *Purchase) leaveOut(unsold []Part) {
 	for _, l := range p.Lines {
-		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(never, part) })
+		left := slices.DeleteFunc(l.Parts(), func(part Part) bool { return slices.Contains(unsold, part) })
 		if len(left) > 0 {
 			l.setParts(left)
 		}

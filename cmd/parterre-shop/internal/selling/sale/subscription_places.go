@@ -166,8 +166,8 @@ func (families orderFamilies) orderWithID(id string) *client.Order {
 // keepPlacesWhole extends a buyer's return of some tickets to the other evenings of their places, as far as the buyer
 // may return those. It refuses the tickets of a place that is broken.
 //
-// pl is the plan of that return. pl.old is the purchase that owns the tickets, pl.valid has all its valid tickets, and
-// pl.Has reports whether the plan returns one of them.
+// pl is the plan of that return. pl.owner is the purchase that owns the tickets, pl.valid has all its valid tickets,
+// and pl.Has reports whether the plan returns one of them.
 func (s *Sale) keepPlacesWhole(ctx context.Context, pl *Plan) error {
 	places, err := s.seasonPlaces(ctx, pl.owner, pl.valid, pl.families)
 	if err != nil {

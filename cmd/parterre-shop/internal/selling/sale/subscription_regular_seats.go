@@ -87,7 +87,7 @@ func (p *Purchase) adoptRegular(orders []*client.Order) {
 
 // planRegular notes in a plan for other seats that they are to become the regular seats of their subscriptions. It
 // refuses the tickets for which that is not possible. pl.Tickets has the chosen tickets, also those that have their
-// seat already, and pl.Becomes has each of them with the wanted seat. pl.old is the purchase that owns them, and
+// seat already, and pl.Becomes has each of them with the wanted seat. pl.owner is the purchase that owns them, and
 // pl.payer the one that has paid.
 func (s *Sale) planRegular(ctx context.Context, pl *Plan) error {
 	// Find for each ticket which seat of its subscription it stands for. tickets[i] is the ticket of pl.regular[i].

@@ -88,7 +88,7 @@ func (s *Sale) RegularSeats(ctx context.Context, p *Purchase, l *Line) ([]client
 }
 
 // RegularSeatsAfter works like [Sale.RegularSeats], but as if a plan had been carried out: the tickets that it refunds
-// do not count as valid. pl.old is the purchase that the plan would change.
+// do not count as valid. pl.owner is the purchase that the plan would change.
 func (s *Sale) RegularSeatsAfter(ctx context.Context, pl *Plan, l *Line) (regular []client.SeatTicket, _ error) {
 	seats, err := s.subscribedSeats(ctx, pl.owner, l)
 	if err != nil {
