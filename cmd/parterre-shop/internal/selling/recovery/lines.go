@@ -59,37 +59,19 @@ func (r *Recovery) remainsOf(newest *record.Record) *sale.Remains {
 // ordersByLine returns the lines of a record, completed from the orders' own records. It also returns the orders of
 // each line by the line's index, the earliest date first. Orders that were split off from another one are left out.
 func (r *Recovery) ordersByLine(newest *record.Record) (lines []*record.Line, orders map[int][]*client.Order) {
-	roots := r.ordersOf[newest.Purchase].Roots()
-	byDate := slices.SortedFunc(maps.Values(roots), func(a, b *client.Order) int {
-		return cmp.Or(cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
-			strings.Compare(a.Event, b.Event), strings.Compare(a.Order, b.Order))
-	})
-
 	lines = slices.Clone(newest.Lines)
 	orders = map[int][]*client.Order{}
-	for _, o := range byDate {
-		// own is this order's own record, or nil if it has none. It may not be the newest. line is how own describes
-		// the order; without a record, only its event and ID are known.
-		own, _ := record.Read(r.sale.Store.Keys, o.Metadata) // findRecords has read it without an error
-		line := &record.Line{Event: o.Event, Hold: o.Order}
-		if own != nil {
-			line = own.Lines[own.Own]
-		}
-
-		// Find the order's line by its hold, or by the group's hold that it is a part of.
-		at := slices.IndexFunc(lines, func(l *record.Line) bool {
-			return l != nil && (l.Hold == o.Order || l.Hold == line.Hold || (l.Group != "" && l.Group == line.Group))
-		})
+	for _, o := range r.rootsByDate(newest.Purchase) {
+		own, line := r.readOwnRecord(o)
+		at := indexOfLine(lines, o, line)
 		switch {
-		case at >= 0: // the record has its line
+		case at >= 0: // the order's line is known
 		case own == nil && (newest.IsSold || newest.Payer != ""):
 			// No record describes the order, but the purchase is sold, or has tickets that another purchase (its Payer)
 			// has paid for. So the order gets a further line.
 			at = len(lines)
 			lines = append(lines, line)
-		case own != nil && fillsGap(lines, own) && (len(o.Places) > 0 || own.Round == newest.Round):
-			// An order without tickets counts only if both records have the same round. The round rises whenever the
-			// purchase needs new idempotency keys, as when it begins again after it was undone.
+		case own != nil && fillsGap(lines, own) && !wasUndone(o, own, newest):
 			at = own.Own
 			lines[at] = line
 		default: // an earlier round of the purchase has undone this order
@@ -100,9 +82,44 @@ func (r *Recovery) ordersByLine(newest *record.Record) (lines []*record.Line, or
 	return lines, orders
 }
 
+// rootsByDate returns a purchase's orders that were not split off from another one, the earliest date first.
+func (r *Recovery) rootsByDate(purchase string) []*client.Order {
+	return slices.SortedFunc(maps.Values(r.ordersOf[purchase].Roots()), func(a, b *client.Order) int {
+		return cmp.Or(
+			cmp.Compare(beginningOf(r.events[a.Event]), beginningOf(r.events[b.Event])),
+			strings.Compare(a.Event, b.Event),
+			strings.Compare(a.Order, b.Order),
+		)
+	})
+}
+
+// readOwnRecord returns the record that an order carries, which may not be the newest, and the order's line in it. For
+// an order without a record it returns nil, and a line with only the order's event and ID.
+func (r *Recovery) readOwnRecord(o *client.Order) (*record.Record, *record.Line) {
+	own, _ := record.Read(r.sale.Store.Keys, o.Metadata) // findRecords has read it without an error
+	if own == nil {
+		return nil, &record.Line{Event: o.Event, Hold: o.Order}
+	}
+	return own, own.Lines[own.Own]
+}
+
+// indexOfLine returns the index of an order's line, or -1. ownLine is that line as the order itself describes it. The
+// line is found by its hold, or by the group's hold that the order is a part of.
+func indexOfLine(lines []*record.Line, o *client.Order, ownLine *record.Line) int {
+	return slices.IndexFunc(lines, func(l *record.Line) bool {
+		return l != nil && (l.Hold == o.Order || l.Hold == ownLine.Hold || (l.Group != "" && l.Group == ownLine.Group))
+	})
+}
+
 // fillsGap reports whether an order's own record describes a line for which the newest record had no room.
 func fillsGap(lines []*record.Line, own *record.Record) bool {
 	return own.Own < len(lines) && lines[own.Own] == nil
+}
+
+// wasUndone reports whether an order has no tickets, and is from another round than the newest record. The round rises
+// whenever the purchase needs new idempotency keys, as when it begins again after it was undone.
+func wasUndone(o *client.Order, own, newest *record.Record) bool {
+	return len(o.Places) == 0 && own.Round != newest.Round
 }
 
 // hasSkipped reports whether the season ticket's line lacks orders only because the events of those dates are

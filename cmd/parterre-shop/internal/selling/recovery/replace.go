@@ -31,34 +31,51 @@ import (
 // seat 1 to seat 2, and then B got seat 1. If A stayed on seat 1 in the cluster, the repair would take it for B, and B
 // would inherit A's check-in.
 func (f *lostFamily) vacateAgain(ctx context.Context) error {
+	// Each move changes the matches, so the search begins again until nothing moves.
+	for {
+		isVacated, err := f.vacateOneSeat(ctx)
+		if err != nil {
+			return err
+		}
+		if !isVacated {
+			return nil
+		}
+	}
+}
+
+// vacateOneSeat tries the moves of vacateAgain until the cluster accepts one, and reports whether it has.
+func (f *lostFamily) vacateOneSeat(ctx context.Context) (isVacated bool, _ error) {
 	for _, t := range f.match().missing {
-		s := f.displaced(t)
+		s := f.onNeededSeat(t)
 		if s == nil || f.isTaken(t, f.payer.ID) {
 			continue
 		}
 
 		if err := f.replace(ctx, s.order.Order, s.Ticket, t); err != nil {
-			return err
+			return false, err
+		}
+		if f.onNeededSeat(t) != nil { // the cluster has refused the move
+			continue
 		}
 
-		// If the cluster has accepted the move, the matches have changed. So the search begins again.
-		if f.displaced(t) == nil {
-			// repriceAgain must skip the old ticket: the next ticket on that seat brings its own fare.
-			f.copyOf(s.Ticket).isRepriced = true
-			return f.vacateAgain(ctx)
-		}
+		// repriceAgain must skip the old ticket: the next ticket on that seat brings its own fare.
+		f.copyOf(s.Ticket).isRepriced = true
+		return true, nil
 	}
-	return nil
+	return false, nil
 }
 
-// displaced returns the ticket of the cluster that must move to t's seat to make room for another lost ticket, or nil.
-// In the example of vacateAgain, t is A on seat 2, and the result is A on seat 1, since B needs that seat.
-func (f *lostFamily) displaced(t *copiedTicket) *clusterTicket {
+// onNeededSeat returns t as the cluster has it, if it is still on an old seat there which a lost ticket needs. Else it
+// returns nil. In the example of vacateAgain, t is A on seat 2, and the result is A on seat 1, since B needs that seat.
+func (f *lostFamily) onNeededSeat(t *copiedTicket) *clusterTicket {
 	for _, s := range f.clusterTickets() {
-		namesake := f.copyOf(s.Ticket)
+		inCopy := f.copyOf(s.Ticket)
+		if inCopy == nil || !inCopy.hasChangesToRepeat() || !f.hasMoved(s, t) {
+			continue
+		}
+
 		needsSeat := func(other *copiedTicket) bool { return other.isLost() && other.Seat == s.Seat }
-		if namesake != nil && namesake.hasChangesToRepeat() && f.hasMoved(s, t) &&
-			slices.ContainsFunc(f.tickets, needsSeat) {
+		if slices.ContainsFunc(f.tickets, needsSeat) {
 			return &s
 		}
 	}
