@@ -63,8 +63,8 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 		Step: Cart, Wait: time.Until(time.UnixMilli(p.PayUntil)), Write: p.refuseCardForCard,
 		Update: withStep(`event = $8, hold = $9, lines = $10, bill = $11, amount = $12, currency = $13, pay_until = $14,
 			discount = $15, choices = choices + $16, dates = $17, worth = $18, credit = $19`,
-			p.Event, p.Lines[0].Hold, asJSON{p.Lines}, asJSON{p.Bill}, p.Amount, p.Currency, p.PayUntil, p.Discount, choices,
-			p.dates(), p.Worth, p.Credit),
+			p.Event, p.Lines[0].Hold, asJSON{p.Lines}, asJSON{p.Bill}, p.Amount, p.Currency, p.PayUntil, p.Discount,
+			choices, p.dates(), p.Worth, p.Credit),
 	}
 	if p.IsReserved() {
 		next = p.shortenWait(next) // shortens the wait, so that the reservation is checked again before its holds end
@@ -81,7 +81,8 @@ func (p *Purchase) addUp(held holds) map[Part][]client.Place {
 
 	for _, l := range p.Lines {
 		l.Total = 0
-		l.Discount = l.Price() - sumOfPrices(placesOf(held[l])) // the line has the list prices, and its holds the reduced ones
+		// The line has the list prices, and its holds the reduced ones.
+		l.Discount = l.Price() - sumOfPrices(placesOf(held[l]))
 
 		for i := range held[l] {
 			h := &held[l][i]

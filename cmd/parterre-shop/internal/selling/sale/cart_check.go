@@ -20,7 +20,9 @@ import (
 //
 // The core does not tell the allotment of a place. A line whose token or request reaches an allotment says so in its
 // Choice, and the right to it is then needed for every place of that line.
-func (s *Sale) checkPlaces(ctx context.Context, p *Purchase, inCore map[Part][]client.Place) (_ *Line, why string, _ error) {
+func (s *Sale) checkPlaces(
+	ctx context.Context, p *Purchase, inCore map[Part][]client.Place,
+) (_ *Line, why string, _ error) {
 	hasBill := slices.ContainsFunc(p.Bill, func(l BillLine) bool { return l.Quantity > 0 })
 	if !hasBill { // the purchase was rebuilt from its payment, so there is nothing to compare with
 		return nil, "", nil

@@ -23,7 +23,8 @@ import (
 // The limit is checked at three moments. Each time, limitsOf finds the limits, and checkLimits counts:
 //
 //   - CheckLimit warns the buyer at the checkout, and knows only the mailbox.
-//   - enforcePersonLimits decides, just before the step Confirm. For an exchange it runs again before the old tickets are cancelled.
+//   - enforcePersonLimits decides, just before the step Confirm. For an exchange it runs again before the old
+//     tickets are cancelled.
 //   - limitCorrection checks the new mailbox when the address of a sold purchase is corrected.
 //
 // The table counted_as has the identities that a purchase has been counted against. So the purchase still counts for a

@@ -36,8 +36,7 @@ func (l *Line) mayBearFee() bool { return !l.NoFee && !l.IsSeason() }
 // sharedFee returns the fee that stays due although its own line has no tickets left, or nil. A fee that is no longer
 // on the stored bill is never charged again.
 func (s *soldOrders) sharedFee(p *Purchase) Bill {
-	// s.of has each line's orders. s.over lists the events that the core has deleted. Their orders cannot be read, so
-	// the stored bill says whether they have tickets.
+	// The orders of a deleted event cannot be read, so the stored bill says whether it has tickets.
 	hasTickets := func(l *Line) bool {
 		return slices.ContainsFunc(s.byLine[l], func(o *client.Order) bool { return len(o.Places) > 0 }) ||
 			(slices.Contains(s.deletedEvents, l.Event) && p.Bill.hasPlacesOf(l.Event))

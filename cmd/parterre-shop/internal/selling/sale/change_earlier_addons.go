@@ -1,9 +1,7 @@
 package sale
 
 import (
-	"cmp"
 	"context"
-	"database/sql"
 	"maps"
 	"slices"
 
@@ -17,56 +15,18 @@ import (
 // belongs to a new purchase B, whose Request.Instead names A, but the programme stays on A. If the buyer now returns
 // B's ticket, the programme "follows" it: it ends, too, and 4500 go back. settle_addons.go says which add-ons follow.
 //
-// A Plan says what a refund would do, and changes nothing. Its field old is the purchase that has the tickets.
-//  1. Sale.Plan makes B's plan, pl, and then calls planEarlier.
-//  2. planAddOnsOf makes a second plan for A, called earlier, which has only the add-ons that follow. To find them,
-//     addFollowersOf must know which tickets stay, and addLaterTickets tells it about those of B.
-//  3. joinPlan adds that plan's tickets and money to pl.
-//  4. Once the plan is accepted, a worker runs B's step Cancel. That calls cancelEarlier, which cancels A's add-ons.
+// Sale.Plan makes the preview of B's refund, pl, and then calls planEarlier. That takes these steps for A:
+//
+//  1. planAddOnsOf begins a second plan, a refund for A, and lists A's unused add-ons in pl.Earlier.
+//  2. mayRefundEarlier checks that the user may end them.
+//  3. refundFollowers puts the add-ons that follow into the second plan, and joinPlan adds that plan to pl.
+//
+// Nothing changes here. Once pl is accepted, B's step Cancel ends A's add-ons (cancelEarlier in change_end_tickets.go).
 
 // EarlierAddOns are the unused add-ons that an exchange has left on an earlier purchase.
 type EarlierAddOns struct {
 	Purchase *Purchase
 	Tickets  []Ticket // the add-ons; only those that are also in the plan's Tickets end
-}
-
-// earlierPurchases follows p's exchanges backwards. If A was exchanged for B, and B for p, it returns B and A.
-func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purchase, err error) {
-	for p.Request.Instead != "" {
-		if p, err = s.Find(ctx, p.Request.Instead); err != nil {
-			// The earlier purchase may be missing after a recovery. The list then ends here, without an error.
-			return all, store.Optional(err)
-		}
-		all = append(all, p)
-	}
-	return all, nil
-}
-
-// addLaterTickets follows p's exchanges forwards, and adds the performances of the valid tickets that it finds to o.
-// o sorts them by whether the plan pl ends a ticket, exchanges it or lets it stay.
-func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, o *orderPerformances, p *Purchase) error {
-	exchanges, err := s.ExchangedFor(ctx, p)
-	if err != nil {
-		return err
-	}
-
-	// exchanges names a later purchase once for each ticket that it has replaced. Each is visited only once.
-	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
-		later, err := s.Find(ctx, id)
-		if err != nil {
-			return err
-		}
-		tickets, err := s.Tickets(ctx, later)
-		if err != nil {
-			return err
-		}
-
-		o.add(pl, where(tickets, func(t Ticket) bool { return pl.events.isPerformance(later.LineOf(t.Name)) }))
-		if err := s.addLaterTickets(ctx, pl, o, later); err != nil {
-			return err
-		}
-	}
-	return nil
 }
 
 // planEarlier completes the plan of a refund or an exchange. It lists the add-ons of earlier purchases in pl.Earlier. A
@@ -118,22 +78,7 @@ func (s *Sale) planAddOnsOf(ctx context.Context, pl *Plan, p *Purchase) error {
 	if !may {
 		return nil
 	}
-
-	// Find the add-ons that follow pl's tickets. All of them become Followers, but only those that the request does not
-	// keep become Tickets of the plan, and end.
-	if err := s.addFollowersOf(ctx, earlier, pl); err != nil {
-		return err
-	}
-	pl.Followers = append(pl.Followers, earlier.Followers...)
-	if len(earlier.Tickets) == 0 {
-		return nil
-	}
-
-	// Work out what these add-ons are worth, and make the two plans one.
-	if err := s.planMoney(ctx, earlier); err != nil {
-		return err
-	}
-	return s.joinPlan(ctx, pl, earlier)
+	return s.refundFollowers(ctx, pl, earlier)
 }
 
 // mayRefundEarlier reports whether a plan may end add-ons of the earlier purchase p. Staff must be allowed to see p.
@@ -149,6 +94,25 @@ func (s *Sale) mayRefundEarlier(ctx context.Context, pl *Plan, p *Purchase) (may
 	err := s.Store.QueryRowContext(ctx, `select exists (select 1 from people where purchase = $1
 		and mail_hash = (select mail_hash from people where purchase = $2))`, p.ID, pl.owner.ID).Scan(&may)
 	return may, err
+}
+
+// refundFollowers adds to pl those add-ons of an earlier purchase that follow pl's tickets. earlier is the plan that
+// was begun for that purchase. All these add-ons become Followers, but only those that the request does not keep become
+// Tickets, and end.
+func (s *Sale) refundFollowers(ctx context.Context, pl, earlier *Plan) error {
+	if err := s.addFollowersOf(ctx, earlier, pl); err != nil {
+		return err
+	}
+	pl.Followers = append(pl.Followers, earlier.Followers...)
+	if len(earlier.Tickets) == 0 {
+		return nil
+	}
+
+	// Work out what these add-ons are worth, and make the two plans one.
+	if err := s.planMoney(ctx, earlier); err != nil {
+		return err
+	}
+	return s.joinPlan(ctx, pl, earlier)
 }
 
 // joinPlan adds the tickets and the money of an earlier purchase's plan to pl. The two sums cannot simply be added,
@@ -173,55 +137,43 @@ func (s *Sale) joinPlan(ctx context.Context, pl, earlier *Plan) error {
 	return nil
 }
 
-// extendFundingTo extends pl.funding until it has the money of an earlier purchase, and returns that entry. pl.funding
-// lists the purchases whose money has paid for pl's tickets, the newest first: B and then A, if the value of A's old
-// ticket (its credit) has paid for B. It stops at an exchange that has used no credit, and so may lack A.
-func (s *Sale) extendFundingTo(ctx context.Context, pl *Plan, id string) (*fundingSource, error) {
-	isWanted := func(source fundingSource) bool { return source.purchase.ID == id }
-	for !slices.ContainsFunc(pl.funding, isWanted) {
-		p, err := s.Find(ctx, cmp.Or(pl.funding.oldest().CreditFrom(), id))
-		if err != nil {
-			return nil, err
+// earlierPurchases follows p's exchanges backwards. If A was exchanged for B, and B for p, it returns B and A.
+func (s *Sale) earlierPurchases(ctx context.Context, p *Purchase) (all []*Purchase, err error) {
+	for p.Request.Instead != "" {
+		if p, err = s.Find(ctx, p.Request.Instead); err != nil {
+			// The earlier purchase may be missing after a recovery. The list then ends here, without an error.
+			return all, store.Optional(err)
 		}
-		more, err := s.fundingOf(ctx, p, p.Bill.total())
-		if err != nil {
-			return nil, err
-		}
-
-		more[0].cost = p.Bill.total() // fundingOf has cut the first cost down to what is paid
-		if err := s.refreshCosts(ctx, more); err != nil {
-			return nil, err
-		}
-		pl.funding = append(pl.funding, more...)
+		all = append(all, p)
 	}
-	return &pl.funding[slices.IndexFunc(pl.funding, isWanted)], nil
+	return all, nil
 }
 
-// cancelEarlier cancels those tickets of p.Cancelling, the list of an accepted refund, that belong to earlier
-// purchases. It returns a write for the step's transaction. That write schedules the add-ons' owners and payers for
-// settling, which refunds the money. It also opens a case for staff about any add-on that the core has refused to
-// cancel.
-func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.Tx) error, _ error) {
-	all, err := s.earlierPurchases(ctx, p)
+// addLaterTickets follows p's exchanges forwards, from A to B and on, since their tickets decide about p's add-ons,
+// too. It adds the performances of their valid tickets to sorted, by whether pl ends a ticket, exchanges it or lets it
+// stay.
+func (s *Sale) addLaterTickets(ctx context.Context, pl *Plan, sorted *orderPerformances, p *Purchase) error {
+	exchanges, err := s.ExchangedFor(ctx, p)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
-	later := p // the exchange that has replaced the earlier purchase, and knows its payer
-	for _, earlier := range all {
-		// ending has the earlier purchase's orders of which the refund cancels a ticket.
-		ending := slices.DeleteFunc(earlier.Parts(), func(part Part) bool { return len(part.ticketsAmong(p.Cancelling)) == 0 })
-		if len(ending) > 0 {
-			payer := later.CreditFrom()
-			openCases, err := s.cancelOtherOrders(ctx, p, earlier.ID, ending)
-			if err != nil {
-				return nil, err
-			}
-			write = store.InOrder(write, openCases, func(tx *sql.Tx) error {
-				return settleAgain(context.WithoutCancel(ctx), tx, payer, earlier.ID)
-			})
+	// exchanges names a later purchase once for each ticket that it has replaced. Each is visited only once.
+	for _, id := range slices.Compact(slices.Sorted(maps.Values(exchanges))) {
+		later, err := s.Find(ctx, id)
+		if err != nil {
+			return err
 		}
-		later = earlier
+		tickets, err := s.Tickets(ctx, later)
+		if err != nil {
+			return err
+		}
+
+		isForPerformance := func(t Ticket) bool { return pl.events.isPerformance(later.LineOf(t.Name)) }
+		sorted.add(pl, where(tickets, isForPerformance))
+		if err := s.addLaterTickets(ctx, pl, sorted, later); err != nil {
+			return err
+		}
 	}
-	return write, nil
+	return nil
 }

@@ -135,6 +135,35 @@ func (s *Sale) cancelOtherOrders(
 	return openCases, nil
 }
 
+// cancelEarlier cancels those tickets of p.Cancelling, the list of an accepted refund, that belong to earlier
+// purchases. It returns a write for the step's transaction. That write schedules the add-ons' owners and payers for
+// settling, which refunds the money. It also opens a case for staff about any add-on that the core has refused to
+// cancel.
+func (s *Sale) cancelEarlier(ctx context.Context, p *Purchase) (write func(*sql.Tx) error, _ error) {
+	all, err := s.earlierPurchases(ctx, p)
+	if err != nil {
+		return nil, err
+	}
+
+	losesNoTicket := func(part Part) bool { return len(part.ticketsAmong(p.Cancelling)) == 0 }
+	later := p // the exchange that has replaced the earlier purchase, and knows its payer
+	for _, earlier := range all {
+		affected := slices.DeleteFunc(earlier.Parts(), losesNoTicket)
+		if len(affected) > 0 {
+			payer := later.CreditFrom()
+			openCases, err := s.cancelOtherOrders(ctx, p, earlier.ID, affected)
+			if err != nil {
+				return nil, err
+			}
+			write = store.InOrder(write, openCases, func(tx *sql.Tx) error {
+				return settleAgain(context.WithoutCancel(ctx), tx, payer, earlier.ID)
+			})
+		}
+		later = earlier
+	}
+	return write, nil
+}
+
 // refundsSeveralOrders reports whether p has a plan with tickets in more than one order. It needs p.accepted, which the
 // step Cancel reads.
 func (p *Purchase) refundsSeveralOrders() bool {

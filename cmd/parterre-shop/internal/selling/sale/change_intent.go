@@ -292,7 +292,7 @@ func (s *Sale) completeIntent(ctx context.Context, p *Purchase, step string) (jo
 		return jobs.Next{Step: step, Write: p.endIntent}, nil
 	}
 
-	// Change the other orders. For each one that the core refuses, unfinished opens a case for staff.
+	// Change the other orders. For each one that the core refuses, staff get a case.
 	write := p.endIntent
 	for _, c := range changes {
 		o := pending[c.order()]

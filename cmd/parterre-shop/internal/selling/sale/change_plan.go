@@ -118,8 +118,8 @@ func (s *Sale) beginPlan(ctx context.Context, p *Purchase, request ChangeRequest
 	return pl, nil
 }
 
-// readValid fills pl.valid with the tickets that pl.old owns according to the core, order by order, and by their places
-// within each order. For a cancelled performance it includes those that were passed on, since they end, too.
+// readValid fills pl.valid with the tickets that pl.owner has according to the core, order by order, and by their
+// places within each order. For a cancelled performance it includes those that were passed on, since they end, too.
 func (s *Sale) readValid(ctx context.Context, pl *Plan) error {
 	copied, err := s.Tickets(ctx, pl.owner)
 	if err != nil {

@@ -1,7 +1,9 @@
 package sale
 
 import (
+	"cmp"
 	"context"
+	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay"
@@ -21,9 +23,9 @@ type fundingChain []fundingSource
 
 func (chain fundingChain) oldest() *Purchase { return chain[len(chain)-1].purchase }
 
-// fundingSource is the money of one purchase, and the cost that it has to cover. The embedded funds (settle_ledger.go)
-// say how much came in which way. Their method beyond returns the money that exceeds a cost, divided by the ways in
-// which it goes back.
+// fundingSource is the money of one purchase, and the cost that it has to cover. The embedded funds (settle_funds.go)
+// say how much came in which way. Their method surplusOver returns the money that exceeds a cost, divided by the ways
+// in which it goes back.
 type fundingSource struct {
 	funds
 	purchase *Purchase
@@ -55,6 +57,29 @@ func (s *Sale) fundingOf(ctx context.Context, p *Purchase, cost int64) (fundingC
 		chain = append(chain, source)
 	}
 	return chain, nil
+}
+
+// extendFundingTo extends pl.funding until it has the money of the earlier purchase id, and returns that entry. The
+// chain may lack that purchase, since fundingOf stops at an exchange that has used no credit.
+func (s *Sale) extendFundingTo(ctx context.Context, pl *Plan, id string) (*fundingSource, error) {
+	isWanted := func(source fundingSource) bool { return source.purchase.ID == id }
+	for !slices.ContainsFunc(pl.funding, isWanted) {
+		p, err := s.Find(ctx, cmp.Or(pl.funding.oldest().CreditFrom(), id))
+		if err != nil {
+			return nil, err
+		}
+		more, err := s.fundingOf(ctx, p, p.Bill.total())
+		if err != nil {
+			return nil, err
+		}
+
+		more[0].cost = p.Bill.total() // fundingOf has cut the first cost down to what is paid
+		if err := s.refreshCosts(ctx, more); err != nil {
+			return nil, err
+		}
+		pl.funding = append(pl.funding, more...)
+	}
+	return &pl.funding[slices.IndexFunc(pl.funding, isWanted)], nil
 }
 
 // readFundingSource reads the money of one purchase from its stored sums, without asking the provider. The caller sets

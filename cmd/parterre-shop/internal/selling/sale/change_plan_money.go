@@ -135,7 +135,7 @@ func (pl *Plan) changeOrders(keepsFee bool) (before, after *soldOrders) {
 			after = costOfPreview()
 
 			e := ending{Part: Part{o.Event, o.Order}, line: family.line, version: o.Version, tickets: tickets}
-			e.prices = sumOfPrices(o.Places) - sumOfPrices(changed.Places) // the function worth only adds prices up
+			e.prices = sumOfPrices(o.Places) - sumOfPrices(changed.Places)
 			e.fees = previousTotal - after.total - e.prices
 			pl.Fees += e.fees
 			pl.endings = append(pl.endings, e)

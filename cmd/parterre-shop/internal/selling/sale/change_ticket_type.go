@@ -144,7 +144,7 @@ func (s *Sale) planTypes(ctx context.Context, pl *Plan) error {
 		}
 
 		offer := offers[t.Name][at]
-		// After a transfer, pl.old owns the ticket. The payer would owe the difference, and not the owner.
+		// After a transfer, the payer would owe the difference, and not the ticket's owner.
 		if offer.Price > t.Price && pl.owner != pl.payer {
 			pl.refuse(ErrDearerType, t)
 			continue

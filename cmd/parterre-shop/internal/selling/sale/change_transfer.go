@@ -217,7 +217,8 @@ func (s *Sale) takeTheRest(
 func (s *Sale) takeTicketsNotInside(
 	ctx context.Context, p *Purchase, from Part, old *client.Order,
 ) (*client.Order, error) {
-	tickets := slices.DeleteFunc(from.ticketsAmong(p.Request.Take), func(name string) bool { return !hasTicket(old, name) })
+	hasLeftOrder := func(name string) bool { return !hasTicket(old, name) }
+	tickets := slices.DeleteFunc(from.ticketsAmong(p.Request.Take), hasLeftOrder)
 	for len(tickets) > 0 {
 		o, err := s.Core.SplitOrder(ctx, from.Event, from.Hold, client.OrderSplitRequest{Tickets: tickets, Buyer: p.ID})
 		if !IsRefusal(err) {

@@ -249,21 +249,11 @@ func (t *cancellationTally) followingAddOns(ctx context.Context, p billedPurchas
 // costWithout returns what a purchase costs without the tickets of the events in ended, but with the fees per order
 // that stay due. It leaves out the prices of used add-ons, which the caller adds.
 func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64) {
-	// A purchase pays its fee per order once for several lines (cart_shared_fee.go). keepsFee reports whether an
-	// event's line may bear that fee, and another line that shares it still has tickets afterwards.
-	stays := func(event string) bool { return !slices.Contains(ended, event) && p.Bill.hasPlacesOf(event) }
-	isShared := p.sharesFee(t.eventKinds, func(l *Line) bool { return stays(l.Event) })
-	keepsFee := func(event string) bool {
-		return isShared && slices.ContainsFunc(p.Lines, func(l *Line) bool { return l.Event == event && l.mayBearFee() })
-	}
+	rest := remainingPurchase{purchase: p, ended: ended}
+	rest.needsSharedFee = p.sharesFee(t.eventKinds, func(l *Line) bool { return rest.hasPlacesOf(l.Event) })
 
 	for _, l := range p.Bill {
-		// IsFee marks a fee per order that the bill keeps, although the core no longer charges it. It counts if its
-		// event still has places, or if the fee is still shared. Any other line of the bill counts unless its event
-		// ends.
-		isKeptFee := l.IsFee && keepsFee(l.Event)
-		isUntouched := !l.IsFee && !slices.Contains(ended, l.Event)
-		if stays(l.Event) || isKeptFee || isUntouched {
+		if rest.staysDue(l) {
 			cost += l.Quantity * l.Price
 		}
 	}
@@ -272,9 +262,36 @@ func (t *cancellationTally) costWithout(p *Purchase, ended []string) (cost int64
 	for _, event := range ended {
 		sums := t.sums[event][p.ID]
 		hasUsedAddOn := event != t.event && sums.hasUsed()
-		if keepsFee(event) || hasUsedAddOn {
+		if rest.keepsSharedFeeOf(event) || hasUsedAddOn {
 			cost += sums.orderFees
 		}
 	}
 	return cost
+}
+
+// remainingPurchase is a purchase as it would be without the tickets of some events.
+type remainingPurchase struct {
+	purchase *Purchase
+	ended    []string // those events
+	// needsSharedFee says that a line with tickets is left whose fee per order another line bears (cart_shared_fee.go).
+	needsSharedFee bool
+}
+
+// hasPlacesOf reports whether places of an event are left.
+func (r remainingPurchase) hasPlacesOf(event string) bool {
+	return !slices.Contains(r.ended, event) && r.purchase.Bill.hasPlacesOf(event)
+}
+
+// keepsSharedFeeOf reports whether an event's fee per order stays due for the other lines.
+func (r remainingPurchase) keepsSharedFeeOf(event string) bool {
+	mayBearFee := func(l *Line) bool { return l.Event == event && l.mayBearFee() }
+	return r.needsSharedFee && slices.ContainsFunc(r.purchase.Lines, mayBearFee)
+}
+
+// staysDue reports whether the buyer still has to pay a line of the stored bill.
+func (r remainingPurchase) staysDue(l BillLine) bool {
+	if l.IsFee { // a fee per order that the bill has kept, although the core no longer charges it
+		return r.hasPlacesOf(l.Event) || r.keepsSharedFeeOf(l.Event)
+	}
+	return !slices.Contains(r.ended, l.Event)
 }

@@ -23,7 +23,7 @@ import (
 //  4. checkExchange checks several times that the exchange is still allowed.
 //  5. After the new tickets are sold and paid, exchange_swap.go cancels the old ones.
 //
-// The plan's old is the purchase that owns the old tickets. An "evening" is a ticket at a subscription's price, which
+// The plan's owner is the purchase that owns the old tickets. An "evening" is a ticket at a subscription's price, which
 // its new ticket may take over.
 
 // Reasons why an exchange came to nothing.

@@ -153,7 +153,8 @@ func (t pairedTicket) isSamePlace(other pairedTicket) bool {
 // since such a ticket lives on under another name.
 func (s *Sale) readToPair(ctx context.Context, p *Purchase, l *Line, part Part) (all []pairedTicket, _ error) {
 	for scan := range s.Store.Rows(ctx, `select ticket, place, kind, price, cancelled_at is null from tickets
-		where event = $1 and order_id = $2 and cancelled_why not in ($3, $4)`, part.Event, part.Hold, WhyChanged, WhyPassedOn) {
+		where event = $1 and order_id = $2 and cancelled_why not in ($3, $4)`,
+		part.Event, part.Hold, WhyChanged, WhyPassedOn) {
 		t := pairedTicket{Ticket: Ticket{Event: part.Event}, eveningPrice: -1}
 		if err := scan(&t.Name, &t.Place, &t.Kind, &t.Price, &t.isValid); err != nil {
 			return nil, err

@@ -11,7 +11,7 @@ import (
 // This file completes the Plan of an exchange (exchange.go), which says what old tickets the exchange may give back. A
 // reason against the exchange is no error: pl.refuse notes it in the plan, and pl.Err returns it.
 //
-// "Ticked" tickets are those that the user has selected. The plan's old is the purchase that owns the tickets, and its
+// "Ticked" tickets are those that the user has selected. The plan's owner is the purchase that has the tickets, and its
 // payer the one that has paid for them. An "evening" is a ticket at a subscription's price, which its new ticket may
 // take over.
 

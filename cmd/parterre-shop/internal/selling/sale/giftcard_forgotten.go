@@ -15,11 +15,48 @@ import (
 // bill keeps 20.00. If that cart is never sold, the card has its 20.00 again, and the buyer is to get them, too.
 //
 // Settling normally makes the bill from the core's orders. For a deleted event it uses the stored bill, which would
-// keep the 20.00 for ever. So addPart (settle.go) calls lessReturnedToCards, which makes the kept lines again from the
-// shop's own tables. If those do not explain the stored bill, it is "in doubt", and staff must decide.
+// keep the 20.00 for ever. So addDeletedPart (settle_sold.go) calls lessReturnedToCards, which makes the kept lines
+// again from the shop's own tables. If those do not explain the stored bill, it is "in doubt", and staff must decide.
+
+// lessReturnedToCards returns the purchase's stored bill, less the money that has come back since to its cancelled gift
+// cards of a deleted event. If the bill is in doubt, it is returned as it is.
+func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
+	rest, billed := p.Bill.withoutSpentLines(event) // those lines are made again below
+
+	cards, err := s.readForgottenCards(ctx, p, event)
+	if err != nil {
+		return p.Bill, false, err
+	}
+	if len(cards.ended) == 0 && billed.spent == 0 { // no card has ended, so the bill stays as it is
+		return p.Bill, false, nil
+	}
+
+	if !cards.explain(billed) {
+		return p.Bill, true, nil
+	}
+	if cards.isFeeHiddenIn(billed) { // it was removed with the lines for spent money, and stays due
+		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: cards.fee, Kept: true, IsFee: true})
+	}
+
+	// Make the new lines for spent money. voidCards is called for its result: a line for each card of which something
+	// is spent now. The cards have ended already, and ending them again is harmless.
+	spent, err := s.voidCards(p, event, cards.ended)
+	if err != nil {
+		return p.Bill, false, err
+	}
+	bill := append(rest, spent...)
+
+	// An ended card pays for nothing more. So a sum that has risen means that the tables do not explain the bill.
+	_, keptBefore := p.Bill.kept()
+	if _, keptNow := bill.kept(); keptNow > keptBefore {
+		return p.Bill, true, nil
+	}
+	return bill, false, nil
+}
 
 // forgottenCards are a purchase's gift cards of an event that the core has deleted, as the shop's own tables have them.
 type forgottenCards struct {
+	orders       int      // in how many orders they were first sold
 	valid        int64    // how many cards the buyer has to pay for in full
 	ended        []string // the tickets of the cards that have ended, and whose tickets are cancelled
 	hasUnsettled bool     // the ticket of a valid card was cancelled, but the event was deleted before that was settled
@@ -27,14 +64,30 @@ type forgottenCards struct {
 	fee int64
 }
 
-// readForgottenCards reads the cards that a purchase has bought with some of its orders. These are all of one
-// event, and there must be at least one.
-func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, orders []Part) (f forgottenCards, _ error) {
+// explain reports whether the cards account for the stored bill. It must charge as many cards as are valid, and the
+// amount of a hidden fee must be certain.
+func (f forgottenCards) explain(billed billedCards) bool {
+	isFeeUncertain := f.isFeeHiddenIn(billed) && (f.hasUnsettled || f.orders > 1)
+	return billed.count == f.valid && !isFeeUncertain
+}
+
+// isFeeHiddenIn reports whether a fee per order stays due, and the stored bill has no line that is marked as a fee.
+// Earlier versions wrote such a fee like money that was spent of a card.
+func (f forgottenCards) isFeeHiddenIn(billed billedCards) bool {
+	return f.fee > 0 && billed.count > 0 && !billed.hasFee
+}
+
+// readForgottenCards reads the cards of an event that a purchase has bought.
+func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, event string) (f forgottenCards, _ error) {
+	// A card is named after the order with which it was first sold, so the reissued orders are left out.
+	orders := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
+	f.orders = len(orders)
+
 	// Read the purchase's cancelled tickets from the shop's copy. A ticket that only moved to another order is left
 	// out.
 	cancelled, err := s.Store.Texts(ctx, `select t.ticket from orders o cross join tickets t
 		where o.event = $1 and o.reference = $2 and t.event = o.event and t.order_id = o.order_id
-		and t.cancelled_at is not null and t.cancelled_why != $3`, orders[0].Event, p.ID, WhyPassedOn)
+		and t.cancelled_at is not null and t.cancelled_why != $3`, event, p.ID, WhyPassedOn)
 	if err != nil {
 		return f, err
 	}
@@ -67,7 +120,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, orders []Par
 	err = s.Store.QueryRowContext(ctx, `select cast(coalesce(sum(o.fees), 0) as bigint) from orders o
 		where o.event = $1 and o.reference = $2 and o.state = 'cancelled' and $3 != (select t.cancelled_why from tickets t
 			where t.event = o.event and t.order_id = o.order_id order by t.cancelled_at desc limit 1)`,
-		orders[0].Event, p.ID, WhyPassedOn).Scan(&f.fee)
+		event, p.ID, WhyPassedOn).Scan(&f.fee)
 	return f, err
 }
 
@@ -106,47 +159,4 @@ func (b Bill) withoutSpentLines(event string) (rest Bill, billed billedCards) {
 		rest = append(rest, l)
 	}
 	return rest, billed
-}
-
-// lessReturnedToCards returns the purchase's stored bill, less the money that has come back since to its cancelled gift
-// cards of a deleted event. If the bill is in doubt, it is returned as it is.
-func (s *Sale) lessReturnedToCards(ctx context.Context, p *Purchase, event string) (_ Bill, isInDoubt bool, _ error) {
-	rest, billed := p.Bill.withoutSpentLines(event) // those lines are made again below
-
-	// Read the cards, by the orders that they were first sold with. If none has ended, the bill stays as it is.
-	orders := slices.DeleteFunc(p.Parts(), func(o Part) bool { return o.Event != event || p.IsReissued(event, o.Hold) })
-	cards, err := s.readForgottenCards(ctx, p, orders)
-	if err != nil {
-		return p.Bill, false, err
-	}
-	if len(cards.ended) == 0 && billed.spent == 0 {
-		return p.Bill, false, nil
-	}
-
-	// Check that the tables explain the bill: it must charge as many cards as are valid. Earlier versions wrote a fee
-	// that stays due like money that was spent, so rest lacks it. Such a hidden fee is added again if its amount is
-	// certain.
-	hasHiddenFee := cards.fee > 0 && billed.count > 0 && !billed.hasFee
-	isFeeUncertain := hasHiddenFee && (cards.hasUnsettled || len(orders) > 1)
-	if billed.count != cards.valid || isFeeUncertain {
-		return p.Bill, true, nil
-	}
-	if hasHiddenFee {
-		rest = append(rest, BillLine{Event: event, Quantity: 1, Price: cards.fee, Kept: true, IsFee: true})
-	}
-
-	// Make the new lines for spent money. voidCards is called for its result: a line for each card of which something
-	// is spent now. The cards have ended already, and ending them again is harmless.
-	spent, err := s.voidCards(p, event, cards.ended)
-	if err != nil {
-		return p.Bill, false, err
-	}
-	bill := append(rest, spent...)
-
-	// An ended card pays for nothing more. So a sum that has risen means that the tables do not explain the bill.
-	_, keptBefore := p.Bill.kept()
-	if _, keptNow := bill.kept(); keptNow > keptBefore {
-		return p.Bill, true, nil
-	}
-	return bill, false, nil
 }
