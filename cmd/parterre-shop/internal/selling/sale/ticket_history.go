@@ -15,9 +15,9 @@ import (
 // its order's ID, a dash and a number that stands for the seat.
 //
 // The history is the order's list Removed, oldest first. Each entry is a name that has ended, and says why. After a
-// change of seats (WhyChanged), ReplacedBy has the ticket's next name, its "successor". A cluster below the feature
-// level replaceLevel does not set ReplacedBy. There, only the shop's note of each ticket's first name helps
-// (ticket_identity.go).
+// change of seats (WhyChanged), ReplacedBy has the ticket's next name, its "successor". A move to another chart
+// does not set ReplacedBy, nor does a cluster below the feature level replaceLevel. Then only the shop's note of each
+// ticket's first name helps (ticket_identity.go).
 
 // checkHistory refuses an order whose oldest records the cluster has left out. Those records may have ended a seat's
 // code, or name a split-off order whose tickets would otherwise be refunded.
@@ -136,10 +136,13 @@ func (s *Sale) PresentName(ctx context.Context, event, ticket string, scanned *t
 			ticket = entry.ReplacedBy
 		case entry.Why == WhyChanged:
 			// A move to another chart takes the note along to the new name, so the history may have to tell.
-			oldest, _ := oldestName(o, ticket, at)
+			oldest, isReused := oldestName(o, ticket, at)
+			if isReused { // a note with that name may be another ticket's
+				oldest = ticket
+			}
 			return ticketWithFirstName(o, cmp.Or(o.TicketMetadata[ticket][record.FirstName], oldest)), nil
 		case isSplitOffAfterScan:
-			return s.PresentName(ctx, event, entry.Order+"-"+TicketNumber(ticket), scanned)
+			return s.PresentName(ctx, event, ticketName(entry.Order, TicketNumber(ticket)), scanned)
 		default:
 			return "", nil
 		}
