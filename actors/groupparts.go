@@ -10,6 +10,9 @@ import (
 
 // This file builds the parts of a command about a group of events (group.go): an ordinary command for each event. A
 // function that returns a refusal returns the zero Answer, whose code is CodeOK, if it has none.
+//
+// A *joint command* confirms holds that were made one by one in events of the group, all or none. Every other command
+// makes or concerns a *group hold*: one hold with a part in each of several events.
 
 // buildParts fills g.parts. A new hold and a joint command list their events themselves. Every other command is about
 // an existing group hold, which buildParts stores in g.hold.

@@ -67,7 +67,7 @@ func (s *Sale) fillCart(ctx context.Context, p *Purchase, held holds) (jobs.Next
 			choices, p.dates(), p.Worth, p.Credit),
 	}
 	if p.IsReserved() {
-		next = p.shortenWait(next) // shortens the wait, so that the reservation is checked again before its holds end
+		next = p.shortenWait(next) // so that the reservation is checked again before its holds end
 	}
 	return next, nil
 }
@@ -136,7 +136,7 @@ func (s *Sale) findLineOverLimit(ctx context.Context, p *Purchase, held holds) (
 		}
 	}
 
-	if p.overflowsMetadata() && len(lines) > 1 {
+	if len(lines) > 1 && p.overflowsMetadata() {
 		return lines[len(lines)-1], ReasonCartFull, nil
 	}
 	return nil, "", nil

@@ -85,7 +85,7 @@ func (s *Sale) hold(ctx context.Context, p *Purchase, t *jobs.Task) (jobs.Next, 
 		}
 	}
 
-	return s.priceCart(ctx, p, held)
+	return s.finishHolding(ctx, p, held)
 }
 
 // needsSeatChoice reports whether a line asks for the best seats of a season, which the shop has yet to choose.
@@ -93,8 +93,10 @@ func (l *Line) needsSeatChoice() bool {
 	return l.Choice.Season != nil && l.BestAvailable != nil && l.Season.Chosen == nil
 }
 
-// priceCart goes on with the step Hold once all lines are held.
-func (s *Sale) priceCart(ctx context.Context, p *Purchase, held holds) (jobs.Next, error) {
+// finishHolding ends the step Hold once all lines are held. A cart with a promo code goes to the step Price, which
+// reads the holds again, reduces them, and then calls fillCart. Any other cart has its prices already, and is filled
+// now.
+func (s *Sale) finishHolding(ctx context.Context, p *Purchase, held holds) (jobs.Next, error) {
 	// A line that does not fit leaves now, before it can take the code's uses from other lines.
 	refused, why, err := s.findLineOverLimit(ctx, p, held)
 	if err != nil {

@@ -202,7 +202,7 @@ func (s *Sale) takeTheRest(
 
 	// List the places that are not in the new order. A ticket that has moved there keeps its number.
 	for _, name := range from.ticketsAmong(p.Request.Take) {
-		if taken == nil || !hasTicket(taken, taken.Order+"-"+TicketNumber(name)) {
+		if taken == nil || !hasTicket(taken, ticketName(taken.Order, TicketNumber(name))) {
 			stayed = append(stayed, placeOf(old, name))
 		}
 	}

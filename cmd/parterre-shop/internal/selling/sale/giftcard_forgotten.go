@@ -99,7 +99,7 @@ func (s *Sale) readForgottenCards(ctx context.Context, p *Purchase, event string
 
 	// Sort the cards of these orders into ended and valid ones.
 	for _, card := range cards {
-		hasCard := func(part Part) bool { return part.ticketsAmong([]string{card.Ticket}) != nil }
+		hasCard := func(part Part) bool { return part.hasTicket(card.Ticket) }
 		if !slices.ContainsFunc(orders, hasCard) {
 			continue
 		}

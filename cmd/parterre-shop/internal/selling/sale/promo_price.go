@@ -80,9 +80,9 @@ func (s *Sale) afterFailedPrice(p *Purchase, l *Line, err error) (jobs.Next, err
 	return jobs.Next{}, err
 }
 
-// priced returns the places of the line l at the prices that they have with the cart's uses. The first p.CodeUses
-// places of the claim have a use, whichever lines they are in. uses is how many of them are in l, and pending is the
-// value for l.PendingDiscounts.
+// priced returns the places of the line l at the prices that they have with the cart's uses. c.places lists the
+// cart's places. The first p.CodeUses of them have a use, whichever lines they are in. uses is how many of them
+// are in l, and pending is the value for l.PendingDiscounts.
 func (c *promoClaim) priced(p *Purchase, l *Line) (places []client.Place, uses int64, pending []pendingDiscount) {
 	for i, place := range c.places {
 		if place.line != l {

@@ -38,6 +38,7 @@ func (r *Repair) restoreSale(ctx context.Context, p *Purchase, remains *Remains)
 		p.Bill = append(p.Bill, BillLine{Event: rec.KeptFeeOf, Kept: true, IsFee: true})
 	}
 
+	// As before any sale, the shop begins to watch the events, so that the buyer hears of their later changes.
 	for _, part := range p.Parts() {
 		if remains.Events[part.Event] == nil {
 			continue
@@ -137,19 +138,31 @@ func (e *saleEvidence) hasDeletedEvent(l *Line) bool {
 		return true
 	}
 
-	// A season lacks dates if the record counts more further dates than orders were found for.
-	lacksDates := slices.ContainsFunc(e.Record.Lines, func(recorded *record.Line) bool {
-		return recorded != nil && cmp.Or(recorded.ID, recorded.Hold) == l.ID && len(l.Season.Others) < recorded.Others
-	})
-	first := e.Orders[Part{l.Event, l.Hold}]
-	if !lacksDates || first == nil {
-		return false
-	}
+	return e.lacksDates(l) && e.wasSeasonSoldWhole(l)
+}
 
-	// The missing dates were deleted if the season was sold whole. A season that has one hold for a group of events
-	// always was, since the core confirms that hold in one step.
-	hasGroupHold := l.Season.Hold != ""
-	return hasGroupHold || (e.isTooOldToBeLost() && len(first.Places) > 0) || (e.Record.IsSold && !e.IsClusterOlder)
+// lacksDates reports whether the cluster has orders for fewer dates of a season than the record counts. In both, Others
+// are the dates after the first.
+func (e *saleEvidence) lacksDates(l *Line) bool {
+	foundDates := len(l.Season.Others)
+	return slices.ContainsFunc(e.Record.Lines, func(recorded *record.Line) bool {
+		isThisLine := recorded != nil && cmp.Or(recorded.ID, recorded.Hold) == l.ID
+		return isThisLine && foundDates < recorded.Others
+	})
+}
+
+// wasSeasonSoldWhole reports whether a season once had an order at each date, and no restore has lost one.
+func (e *saleEvidence) wasSeasonSoldWhole(l *Line) bool {
+	firstOrder := e.Orders[Part{l.Event, l.Hold}]
+	switch {
+	case firstOrder == nil:
+		return false
+	case l.Season.Hold != "": // one hold for a group of events, which the core confirms in one step
+		return true
+	case e.isTooOldToBeLost() && len(firstOrder.Places) > 0: // half a sale would have been undone by now
+		return true
+	}
+	return e.Record.IsSold && !e.IsClusterOlder
 }
 
 // showsSold reports whether the purchase was sold.

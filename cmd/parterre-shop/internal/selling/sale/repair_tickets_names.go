@@ -101,9 +101,11 @@ func (r *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 	}
 
 	for old, name := range r.NewNames {
-		// A card is named after the family's first order, whoever has its ticket now.
+		// A card's row names its ticket as it was first sold, whoever has it now. That was in the order Root, which the
+		// order Resold has replaced.
+		oldTicket := ticketName(r.Root, TicketNumber(old))
 		newTicket := ticketName(r.Resold, TicketNumber(name))
-		card, err := codes.Rename(tx, r.Payer.ID, ticketName(r.Root, TicketNumber(old)), newTicket)
+		card, err := codes.Rename(tx, r.Payer.ID, oldTicket, newTicket)
 		if errors.Is(err, ErrNotFound) { // it is not issued yet
 			continue
 		}
@@ -121,9 +123,12 @@ func (r *ticketRepair) renameCards(ctx context.Context, tx *sql.Tx) error {
 // followCardPayments has the purchases settled again that a gift card has paid for, after the card has got a new
 // ticket. Their payments have the card's ID in the column till.
 //
-// In a rare case they have another ID, which follows from the new ticket's name. If the backup is from before an
-// earlier recovery, it knew no card for the new ticket. The restored payments then name an ID that no card has, and
-// were never taken off a balance. They are charged to the real card now.
+// In a rare case they have another ID, and are charged to the card only now:
+//
+//  1. A backup has the card with the ticket A-1.
+//  2. A recovery sells A-1 again as C-1. The card then pays for a purchase, whose record names the ticket C-1.
+//  3. The database is restored from that backup, which has no card for C-1. So the purchase's payment is rebuilt with
+//     an ID that is derived from the name C-1, and is taken off no balance.
 func (r *ticketRepair) followCardPayments(ctx context.Context, tx *sql.Tx, card, newTicket string) error {
 	const noSeed = "" // only a card that replaces another has a seed
 	idFromTicket := codes.IDOfTicket(r.sale.Store.Keys, newTicket, noSeed)
@@ -133,7 +138,7 @@ func (r *ticketRepair) followCardPayments(ctx context.Context, tx *sql.Tx, card,
 	}
 
 	for _, m := range payments {
-		if m.tillColumn() != card {
+		if isUncharged := m.tillColumn() != card; isUncharged {
 			if _, err := codes.Charge(tx, card, m.Amount); err != nil {
 				return err
 			}

@@ -83,8 +83,9 @@ func (r *settlement) columns() []any {
 
 // updateRow stores the next step and the new sums in the purchase's row, and reads r.isStale.
 //
-// Two columns are computed in SQL. If the first line's event changes, cart_event keeps the former one. And doubted is
-// cleared if the purchase was unsold so far, whether it is now sold or fails.
+// Two columns are computed in SQL. If the first line's event changes, cart_event keeps the former one. And doubted, the
+// time since which staff must decide about refunds, is cleared if the purchase was unsold so far, whether it is now
+// sold or fails.
 func (r *settlement) updateRow(tx *sql.Tx, values []any) (sql.Result, error) {
 	err := tx.QueryRow(`update purchases set `+jobs.StepColumns+`, captured = $8, refunded = $9, sold_at = $10,
 			bill = $11, fees_kept = $12, event = $13, hold = $14, lines = $15, owed = $16, unfunded = $17,

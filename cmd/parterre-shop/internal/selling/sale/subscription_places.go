@@ -148,19 +148,13 @@ func (s *Sale) exchangedEvenings(ctx context.Context, part Part) ([]string, erro
 func (s *Sale) removedOf(
 	ctx context.Context, p *Purchase, part Part, fresh orderFamilies,
 ) ([]client.RemovedPlace, error) {
-	if o := fresh.orderWithID(part.Hold); o != nil {
+	if o := fresh.orderByID(part.Hold); o != nil {
 		return o.Removed, nil
 	}
 	if p.HasLost(part) {
 		return s.endedInCopy(ctx, part)
 	}
 	return s.removedFrom(ctx, p, part)
-}
-
-// orderWithID returns an order of the families, or nil. find looks only at the beginning of a ticket's name.
-func (families orderFamilies) orderWithID(id string) *client.Order {
-	_, o := families.find(id + "-")
-	return o
 }
 
 // keepPlacesWhole extends a buyer's return of some tickets to the other evenings of their places, as far as the buyer
