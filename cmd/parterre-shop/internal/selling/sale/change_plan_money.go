@@ -80,6 +80,7 @@ func (s *Sale) costsBeforeAndAfter(ctx context.Context, pl *Plan) (before, after
 // keepsSharedFee reports whether a shared fee stays due for the other lines when its own line has no tickets left. That
 // is the rule, but an exchange of release 0.4.0 or earlier counts the fee into its credit instead.
 func (s *Sale) keepsSharedFee(ctx context.Context, pl *Plan) (bool, error) {
+	// keptAlready is the shared fee if its own line has lost all tickets before this plan, and else nil.
 	keptAlready := pl.families.addUp(pl.payer.Bill, pl.events.eventKinds).sharedFee(pl.payer)
 	wasCredited, err := s.wasFeeCredited(ctx, pl.payer, keptAlready)
 	if err != nil {
@@ -89,7 +90,7 @@ func (s *Sale) keepsSharedFee(ctx context.Context, pl *Plan) (bool, error) {
 	switch {
 	case wasCredited: // such an exchange has taken the fee before
 		return false, nil
-	case pl.hasLegacyRules: // this plan is such an exchange
+	case pl.hasLegacyRules: // this plan is such an exchange: it credits the fee, unless that was kept before
 		return keptAlready != nil, nil
 	}
 	return true, nil
