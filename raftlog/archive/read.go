@@ -30,7 +30,7 @@ type Cluster struct {
 	Origin     json.RawMessage  `json:"origin,omitempty"` // set for a restored cluster, as in its nodes' directories
 	Version    string           `json:"version"`          // version of the program that wrote this description
 
-	newest time.Time // log time of the newest entry; set only if FindAll finds several clusters
+	times logTimes // set only if FindAll finds several clusters
 }
 
 // Ancestors returns the ids of the clusters from whose data a restored or recovered cluster was made, the newest first.
@@ -55,14 +55,14 @@ func (c Cluster) madeOf() string {
 }
 
 // Newest returns the log time of the cluster's newest entry. It is known only if FindAll has found several clusters.
-func (c Cluster) Newest() time.Time { return c.newest }
+func (c Cluster) Newest() time.Time { return c.times.newest }
 
 // Summary returns the cluster's id with all that is known of its age and origin, for an operator who must choose.
 func (c Cluster) Summary() string {
-	if c.newest.IsZero() {
+	if c.Newest().IsZero() {
 		return c.ID + c.madeOf()
 	}
-	return fmt.Sprintf("%s up to %s%s", c.ID, c.newest.Format(time.RFC3339), c.madeOf())
+	return fmt.Sprintf("%s up to %s%s", c.ID, c.Newest().Format(time.RFC3339), c.madeOf())
 }
 
 func (c Cluster) encode() ([]byte, error) { return json.MarshalIndent(c, "", "  ") }
@@ -128,12 +128,10 @@ func sortByAge(ctx context.Context, store Store, all []Cluster) error {
 			if err != nil {
 				return err
 			}
-			if _, at := p.End(); at.After(all[i].newest) {
-				all[i].newest = at
-			}
+			all[i].times.add(p)
 		}
 	}
-	slices.SortFunc(all, func(a, b Cluster) int { return b.newest.Compare(a.newest) })
+	slices.SortFunc(all, func(a, b Cluster) int { return b.Newest().Compare(a.Newest()) })
 	return nil
 }
 
