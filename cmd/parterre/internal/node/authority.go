@@ -45,6 +45,9 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 			continue // the operator wants no TLS for the API, or has given it a certificate
 		}
 		signer := &certificateSigner{node: node, hosts: c.ownHosts()}
+		if port == "http" { // at the peer port, a further name could stand for another node
+			signer.hosts = append(signer.hosts, c.httpNames()...)
+		}
 		ports[port] = &certificates{portName: port, files: []string{c.Authority}, signer: signer}
 		if _, err := ports[port].renew(time.Now()); err != nil {
 			return markTemporary(err)

@@ -75,6 +75,7 @@ type Config struct {
 
 	Authority  string `yaml:"authority"`
 	HTTPPlain  bool   `yaml:"http-plain"`
+	HTTPNames  string `yaml:"http-names"`
 	HTTPCert   string `yaml:"http-cert"`
 	HTTPKey    string `yaml:"http-key"`
 	AdminCert  string `yaml:"admin-cert"`
@@ -284,6 +285,8 @@ func (c *Config) registerTLS(f *pflag.FlagSet) {
 		"file with the cluster's own CA certificate and its private key (PEM); the node then issues and renews "+
 			"its certificates for peer port and API itself")
 	f.BoolVar(&c.HTTPPlain, "http-plain", c.HTTPPlain, "serve the HTTP API without TLS, although --authority is set")
+	f.StringVar(&c.HTTPNames, "http-names", c.HTTPNames,
+		"further DNS names or IP addresses,… for the API's certificate of --authority, such as a balancer's name")
 	f.StringVar(&c.HTTPCert, "http-cert", c.HTTPCert,
 		"certificate of the HTTP API with its chain (PEM); empty = no TLS, or a certificate of --authority")
 	f.StringVar(&c.HTTPKey, "http-key", c.HTTPKey, "private key of --http-cert (PEM)")

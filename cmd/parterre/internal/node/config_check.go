@@ -222,7 +222,7 @@ func (c *Config) checkStructured() []error {
 	_, signInErr := c.SignIn.settings()
 	_, archiveErr := c.archiveOptions(nil) // no keys are needed to check the address
 	limitsErr := c.setClientLimits(&httpapi.Options{})
-	errs := []error{archiveErr, certificatesErr, joinErr, urlsErr, membersErr, signInErr, limitsErr}
+	errs := []error{archiveErr, certificatesErr, joinErr, urlsErr, membersErr, signInErr, limitsErr, c.checkHTTPNames()}
 
 	if c.Join != "" && c.Cluster != "" {
 		errs = append(errs, FlagError("join", "cannot be combined with --cluster: a node founds a cluster or joins one"))
