@@ -61,6 +61,10 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 		return "", err
 	}
 
+	if err := writeFormerPeers(s.Dir, r.voterAddresses()); err != nil {
+		return "", err
+	}
+
 	// The metadata is written last, since no node starts from a directory without it.
 	m := *r.meta
 	m.Node = s.Self.Node

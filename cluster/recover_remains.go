@@ -14,6 +14,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/raftlog"
@@ -30,6 +31,7 @@ import (
 // can be made from it, which other nodes then join. The caller must close it.
 type Remains struct {
 	meta    *meta       // taken from the directory with the newest member list
+	moves   moves       // from all directories: new addresses that the member list may lack
 	node    string      // the node of the first directory
 	owner   fs.FileInfo // of the first directory, whose owner gets the new directory too; nil for an archive
 	open    func(partition uint32, untilMillis int64) (*partitionRemains, error)
@@ -69,7 +71,7 @@ func OpenRemains(dirs []string, keys *disk.Keys, logger *slog.Logger) (_ *Remain
 	return r, nil
 }
 
-// add locks one directory, and takes its metadata if it has the newest member list so far.
+// add locks one directory, and reads its moves. It takes its metadata if it has the newest member list so far.
 func (r *Remains) add(dir string) error {
 	m, err := readMeta(dir)
 	if err != nil {
@@ -103,6 +105,14 @@ func (r *Remains) add(dir string) error {
 	}
 	if r.meta == nil || r.meta.members().Version < m.members().Version {
 		r.meta = m
+	}
+
+	data := &dataDir{dir: dir}
+	if err := data.readMoves(); err != nil {
+		return err
+	}
+	if pending := data.moves.Load(); pending != nil {
+		r.moves = append(r.moves, *pending...)
 	}
 	return nil
 }
@@ -222,13 +232,41 @@ func (r *Remains) Cluster() string { return r.meta.Cluster }
 // Node returns the name of the first directory's node.
 func (r *Remains) Node() string { return r.node }
 
-// Members returns the members in the newest surviving list.
+// Members returns the members in the newest surviving list, at their current addresses.
 func (r *Remains) Members() []raftlog.Member {
 	var all []raftlog.Member
 	for _, m := range r.meta.members().Members {
-		all = append(all, raftlog.Member{Node: m.Node, Peer: m.Peer})
+		all = append(all, raftlog.Member{Node: m.Node, Peer: r.moves.addressOf(m.Node, m.Peer)})
 	}
 	return all
+}
+
+// addressesOf returns a member's address in the list, and the new addresses that an operator has given it since. All of
+// them count, since only some nodes may have followed a move that the list lacks.
+func (r *Remains) addressesOf(m memberEntry) []string {
+	peers := []string{m.Peer}
+	for _, move := range r.moves {
+		if move.Node == m.Node && move.From == m.Peer && !slices.Contains(peers, move.To) {
+			peers = append(peers, move.To)
+		}
+	}
+	return peers
+}
+
+// HasMemberAt reports whether an address is a member's old or new address.
+func (r *Remains) HasMemberAt(peer string) bool {
+	isAt := func(m memberEntry) bool { return slices.Contains(r.addressesOf(m), peer) }
+	return slices.ContainsFunc(r.meta.members().Members, isAt)
+}
+
+// voterAddresses returns the old and new addresses of all voters.
+func (r *Remains) voterAddresses() (peers []string) {
+	for _, m := range r.meta.members().Members {
+		if m.Role == RoleVoter {
+			peers = append(peers, r.addressesOf(m)...)
+		}
+	}
+	return peers
 }
 
 // answerTimeout is how long Answering waits for the members to accept a connection.
@@ -241,22 +279,36 @@ func (r *Remains) Answering(ctx context.Context) []string {
 	defer cancel()
 
 	members := r.meta.members().Members
-	names := make([]string, len(members))
+	answers := make([]atomic.Bool, len(members))
 	var wg sync.WaitGroup
 	for i, m := range members {
 		if m.Role != RoleVoter {
 			continue
 		}
-		fatalOnPanic.GoIn(&wg, func() {
-			conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", m.Peer)
-			if err != nil {
-				return
-			}
-			names[i] = m.Node
-			_ = conn.Close()
-		})
+		for _, peer := range r.addressesOf(m) {
+			fatalOnPanic.GoIn(&wg, func() {
+				if acceptsConnection(ctx, peer) {
+					answers[i].Store(true)
+				}
+			})
+		}
 	}
 	wg.Wait()
 
-	return slices.DeleteFunc(names, func(name string) bool { return name == "" })
+	var names []string
+	for i, m := range members {
+		if answers[i].Load() {
+			names = append(names, m.Node)
+		}
+	}
+	return names
+}
+
+func acceptsConnection(ctx context.Context, peer string) bool {
+	conn, err := (&net.Dialer{}).DialContext(ctx, "tcp", peer)
+	if err != nil {
+		return false
+	}
+	_ = conn.Close()
+	return true
 }

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"sync"
-
-	"github.com/parterre/parterre/raftlog"
 )
 
 // A successor is a cluster that was restored or recovered from another cluster's data. Operators of other systems are
@@ -14,26 +12,33 @@ import (
 // sell all seats. This file catches that mistake when a restored node starts.
 
 // checkSuccessors refuses to start a restored or recovered node if another successor of the same cluster serves at a
-// founder's address. Start calls it only once this node can answer the same question, so of two nodes that start
-// together at least one sees the other. A node at an address that no founder had is not checked, so that an operator
-// can practise a restore there.
+// former address. Start calls it only once this node can answer the same question, so of two nodes that start together
+// at least one sees the other. A node at any other address is not checked, so that an operator can practise a restore
+// there.
 func (n *Node) checkSuccessors(ctx context.Context) error {
-	// Only a restored node that is still alone, and has a founder's address, checks. n.meta.Members are the founders:
-	// the first members of the original cluster.
 	own := n.members()
-	isSelf := func(m raftlog.Member) bool { return m.Peer == own.addressOf(n.meta.Node) }
 	loneSuccessor := n.meta.Origin != nil && len(own.Members) <= 1
-	if !loneSuccessor || !slices.ContainsFunc(n.meta.Members, isSelf) {
+	if !loneSuccessor {
+		return nil
+	}
+
+	peers, err := n.formerAddresses()
+	if err != nil {
+		return err
+	}
+	listed := own.addressOf(n.meta.Node)
+	current := n.dataDir.moves.Load().addressOf(n.meta.Node, listed)
+	if !slices.Contains(peers, listed) && !slices.Contains(peers, current) {
 		return nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, answerTimeout)
 	defer cancel()
-	found := make([]error, len(n.meta.Members))
+	found := make([]error, len(peers))
 	var all sync.WaitGroup
-	for i, m := range n.meta.Members {
-		if !isSelf(m) {
-			fatalOnPanic.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, m.Peer) })
+	for i, peer := range peers {
+		if peer != current {
+			fatalOnPanic.GoIn(&all, func() { found[i] = n.checkSuccessor(ctx, peer) })
 		}
 	}
 	all.Wait()
@@ -44,6 +49,22 @@ func (n *Node) checkSuccessors(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// formerAddresses returns the addresses of the former cluster's last voters, and of the founders: the first members of
+// the original cluster.
+func (n *Node) formerAddresses() ([]string, error) {
+	peers, err := readFormerPeers(n.dataDir.dir)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, founder := range n.meta.Members {
+		if !slices.Contains(peers, founder.Peer) {
+			peers = append(peers, founder.Peer)
+		}
+	}
+	return peers, nil
 }
 
 // checkSuccessor returns an error if another successor of the same cluster serves at an address. It sends a request to

@@ -164,7 +164,7 @@ func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (
 		return self, fmt.Errorf("%s was not a member: name the address of its peer port with --peer", self.Node)
 	}
 
-	if !slices.ContainsFunc(members, func(m raftlog.Member) bool { return m.Peer == self.Peer }) {
+	if !r.HasMemberAt(self.Peer) {
 		return self, nil
 	}
 	if there := r.Answering(ctx); len(there) > 0 {
