@@ -84,41 +84,61 @@ func (a *archiveAccess) loadKeyFiles() (*disk.Keys, error) {
 	return node.LoadArchiveKeys(a.archiveKeyFile, a.encryptionKeyFile, settingsFile)
 }
 
-// openOne returns the address and the keys of the one cluster that an address stands for. With the recovery key, that
-// is the cluster which the newest copy names, unless the address names a cluster.
-func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address string) (string, *disk.Keys, error) {
+// chosenArchive is the archive of the one cluster that an address stands for.
+type chosenArchive struct {
+	address string
+	keys    *disk.Keys
+	among   []archive.Cluster // all clusters at the address, if the choice has listed them; else nil
+}
+
+// openOne returns the one cluster that an address stands for. With the recovery key, that is the cluster which the
+// newest copy names, unless the address names a cluster.
+func (a *archiveAccess) openOne(ctx context.Context, warnings io.Writer, address string) (chosenArchive, error) {
 	if a.recoveryKeyFile == "" {
 		keys, err := a.loadKeyFiles()
-		return address, keys, err
+		return chosenArchive{address: address, keys: keys}, err
 	}
 
 	listing, err := listArchives(ctx, address)
 	if err != nil {
-		return "", nil, err
+		return chosenArchive{}, err
 	}
 	newestCopy, err := a.openNewestCopy(ctx, warnings, listing)
 	if err != nil {
-		return "", nil, err
+		return chosenArchive{}, err
 	}
 
+	chosen := chosenArchive{address: address}
 	id := listing.idInAddress
 	if id == "" {
 		named, err := newestCopy.namedCluster(ctx, warnings, listing.clusters, inThePath)
 		if err != nil {
-			return "", nil, err
+			return chosenArchive{}, err
 		}
 		id = named.ID
-		address = backupAddress(address).forCluster(id)
+		chosen = chosenArchive{address: backupAddress(address).forCluster(id), among: listing.clusters}
 	}
 
-	keys, err := newestCopy.keysOf(ctx, id)
-	if err != nil {
-		return "", nil, err
+	if chosen.keys, err = newestCopy.keysOf(ctx, id); err != nil {
+		return chosenArchive{}, err
 	}
-	if keys == nil {
+	if chosen.keys == nil {
 		fmt.Fprintln(warnings, plainArchiveWarning)
 	}
-	return address, keys, nil
+	return chosen, nil
+}
+
+// keyFlags returns the arguments that give another command the same keys.
+func (a *archiveAccess) keyFlags() (args []string) {
+	add := func(flag, file string) {
+		if file != "" {
+			args = append(args, "--"+flag, file)
+		}
+	}
+	add(recoveryKeyFlag, a.recoveryKeyFile)
+	add(node.ArchiveKeySetting, a.archiveKeyFile)
+	add(node.EncryptionKeySetting, a.encryptionKeyFile)
+	return args
 }
 
 // openAll returns the archives at an address. It returns them together with an error in two cases: the expected cluster
@@ -128,6 +148,8 @@ func (a *archiveAccess) openAll(ctx context.Context, warnings io.Writer, address
 	if err != nil {
 		return nil, err
 	}
+	warnOfClustersAtOnce(warnings, listing.clusters)
+
 	if a.recoveryKeyFile == "" {
 		return a.openAllWithKeyFiles(ctx, warnings, listing)
 	}

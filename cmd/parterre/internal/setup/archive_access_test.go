@@ -156,17 +156,17 @@ func TestARestoreTakesOnlyTheClusterThatTheCopyOrTheOperatorNames(t *testing.T) 
 			}
 
 			access := archiveAccess{recoveryKeyFile: p.recoveryFile}
-			address, keys, err := access.openOne(t.Context(), io.Discard, p.address+"/"+idOf(c.named))
+			chosen, err := access.openOne(t.Context(), io.Discard, p.address+"/"+idOf(c.named))
 			if c.wantRefusal != "" {
 				if err == nil || !strings.Contains(err.Error(), c.wantRefusal) {
-					t.Fatalf("got %s, %v", address, err)
+					t.Fatalf("got %s, %v", chosen.address, err)
 				}
 				return
 			}
 
 			mustSucceed(t, err)
-			if address != p.address+"/"+idOf(c.want) || (keys == nil) != c.wantsPlain {
-				t.Errorf("got %s, and keys: %t", address, keys != nil)
+			if chosen.address != p.address+"/"+idOf(c.want) || (chosen.keys == nil) != c.wantsPlain {
+				t.Errorf("got %s, and keys: %t", chosen.address, chosen.keys != nil)
 			}
 		})
 	}

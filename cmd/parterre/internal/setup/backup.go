@@ -105,15 +105,15 @@ func (c *backupConfig) find(ctx context.Context) ([]openedArchive, error) {
 	}
 
 	// Not every cluster existed at that time, so choose one.
-	address, keys, err := c.openOne(ctx, c.warnings, c.archive)
+	chosen, err := c.openOne(ctx, c.warnings, c.archive)
 	if err != nil {
 		return nil, err
 	}
-	store, one, err := archive.Find(ctx, address)
+	store, one, err := archive.Find(ctx, chosen.address)
 	if err != nil {
 		return nil, err
 	}
-	return []openedArchive{openArchive(store, one, keys)}, nil
+	return []openedArchive{openArchive(store, one, chosen.keys)}, nil
 }
 
 // readPartition lists a partition's files in the archive, and warns about unknown files.

@@ -24,6 +24,7 @@
 //	archive_key*.go     derives the archive's key from it, and gives that key to the node
 //	archive_access.go   chooses the cluster and the keys with which a command opens an archive
 //	archive_listing.go  finds and opens the archives at an address
+//	archive_others.go   names the other clusters at an address whose orders a restore leaves out
 //
 // Data comes back in three ways:
 //

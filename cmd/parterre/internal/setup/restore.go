@@ -41,6 +41,8 @@ type restoreConfig struct {
 	successorConfig
 	access archiveAccess
 	sheet  ctl.Spreadsheet
+
+	chosen chosenArchive // set by open, if --from names an archive
 }
 
 func newRestore(std cli.Streams) *cobra.Command {
@@ -155,7 +157,9 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 		}
 	}
 
-	return c.reportLaterOrders(std, &later, all, untilMillis)
+	err = c.reportLaterOrders(std, &later, all, untilMillis)
+	c.reportOtherClusters(ctx, std.Err, remains.Cluster())
+	return err
 }
 
 // reportLaterOrders lists the later orders on standard output. Before that, it says on standard error which orders the
@@ -211,11 +215,22 @@ func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *dis
 		return cluster.OpenRemains([]string{c.from}, dataKeys, newWarningLog(std))
 	}
 
-	address, keys, err := c.access.openOne(ctx, std.Err, c.from)
-	if err != nil {
+	var err error
+	if c.chosen, err = c.access.openOne(ctx, std.Err, c.from); err != nil {
 		return nil, err
 	}
-	return cluster.OpenArchive(ctx, address, keys, newWarningLog(std))
+	return cluster.OpenArchive(ctx, c.chosen.address, c.chosen.keys, newWarningLog(std))
+}
+
+// reportOtherClusters names the other clusters at the address whose orders are neither restored nor listed.
+func (c *restoreConfig) reportOtherClusters(ctx context.Context, out io.Writer, restoredID string) {
+	parent, id := backupAddress(c.chosen.address).split()
+	if id != restoredID { // --from names a data directory, or an address with only this cluster
+		return
+	}
+
+	report := leftOutReport{out: out, address: parent, keyFlags: c.access.keyFlags()}
+	report.print(ctx, c.chosen.among, id)
 }
 
 func (c *restoreConfig) fromArchive() bool { return strings.Contains(c.from, "://") }

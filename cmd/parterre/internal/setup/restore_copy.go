@@ -97,7 +97,7 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 }
 
 // namedCluster returns the cluster that the copy names. It refuses if that cluster is missing or replaced, or if
-// another cluster may have later sales: only the operator can tell a successor from a rehearsal. howToName ends that
+// another cluster may have later sales, or has run beside it: only the operator can tell a successor from a rehearsal. howToName ends that
 // refusal, such as "with --cluster ID".
 func (c *openedCopy) namedCluster(
 	ctx context.Context, out io.Writer, found []archive.Cluster, howToName string,
@@ -120,7 +120,8 @@ func (c *openedCopy) namedCluster(
 
 	named := usable[i]
 	if slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, named) }) {
-		problem := fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later", c.name, named.ID)
+		problem := fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later, or ran at the "+
+			"same time", c.name, named.ID)
 		return archive.Cluster{}, clusterChoiceError(problem, usable, howToName)
 	}
 	return named, nil
@@ -150,20 +151,29 @@ func clusterChoiceError(problem string, usable []archive.Cluster, howToName stri
 	}
 	return fmt.Errorf("%s. The address has:\n%sAfter `parterre recover` or a restore, the "+
 		"later cluster is the right one. A rehearsal's or a stranger's is not.\n"+
-		"Name the cluster that has sold your tickets, %s", problem, &lines, howToName)
+		"Name the cluster that has sold your tickets, %s.\nThe restore then says how to list the orders of the others",
+		problem, &lines, howToName)
 }
 
 // isOfCluster reports whether the copy was sent by a host of the cluster with this id.
 func (c *openedCopy) isOfCluster(id string) bool { return c.content != nil && c.content.Cluster == id }
 
-// mayFollow reports whether another cluster was made from the named cluster, or has run after it or after the copy was
-// sent. Times alone cannot tell: a cluster that went back has earlier times, and a change of API keys has none.
+// mayFollow reports whether another cluster was made from the named cluster, or may have run after that began, or after
+// the copy was sent.
 func (c *openedCopy) mayFollow(other, named archive.Cluster) bool {
 	if other.ID == named.ID {
 		return false
 	}
-	return slices.Contains(other.Ancestors(), named.ID) || other.Newest().After(named.Newest()) ||
-		other.Newest().After(c.name.At)
+
+	// Times alone cannot tell: a cluster that went back has earlier times, and a change of API keys has none.
+	isSuccessor := slices.Contains(other.Ancestors(), named.ID)
+	hasNoTimeOfItsOwn := isOnOtherBranch(other, named) && other.Began().IsZero()
+	if isSuccessor || hasNoTimeOfItsOwn {
+		return true
+	}
+
+	began := earlierOf(named.Began(), named.Newest())
+	return other.Newest().After(began) || other.Newest().After(c.name.At)
 }
 
 // isUsable reports whether a restore could take a cluster. It tells the operator why it skips one, unless it is

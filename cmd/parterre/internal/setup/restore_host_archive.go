@@ -9,6 +9,7 @@ import (
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/raftlog/archive"
@@ -56,7 +57,7 @@ func (r *restoreRun) readArchive(ctx context.Context) error {
 
 // chooseCluster returns the cluster to restore, and records its id in the progress.
 func (r *restoreRun) chooseCluster(ctx context.Context) (archive.Cluster, error) {
-	id, err := r.chooseClusterID(ctx)
+	id, among, err := r.chooseClusterID(ctx)
 	if err != nil {
 		return archive.Cluster{}, err
 	}
@@ -76,24 +77,38 @@ func (r *restoreRun) chooseCluster(ctx context.Context) (archive.Cluster, error)
 	}
 
 	r.progress.FormerCluster = id
+	r.reportLeftOut(ctx, among, id)
 	return former, nil
 }
 
-// chooseClusterID returns the id of --cluster, or else the id that the hourly copy names.
-func (r *restoreRun) chooseClusterID(ctx context.Context) (string, error) {
+// reportLeftOut says what the restore of a cluster takes from other clusters, or leaves to them.
+func (r *restoreRun) reportLeftOut(ctx context.Context, among []archive.Cluster, id string) {
+	if copied := r.copy.content.Cluster; copied != "" && copied != id {
+		fmt.Fprintf(r.out, "The copy %s is of the cluster %s. If %s has sent a copy, name that with --copy.\n",
+			r.copy.name, copied, id)
+	}
+
+	// The restore puts the recovery key into that file.
+	keyFlags := []string{"--" + recoveryKeyFlag, server.RecoveryKey}
+	leftOutReport{out: r.out, address: r.restoreFrom, keyFlags: keyFlags}.print(ctx, among, id)
+}
+
+// chooseClusterID returns the id of --cluster. Without that flag it returns the id that the hourly copy names, and the
+// clusters among which it has chosen.
+func (r *restoreRun) chooseClusterID(ctx context.Context) (id string, among []archive.Cluster, _ error) {
 	if r.clusterID != "" {
-		return r.clusterID, nil
+		return r.clusterID, nil, nil
 	}
 
 	_, found, err := archive.FindAll(ctx, string(r.restoreFrom))
 	if err != nil {
-		return "", r.restoreFrom.explain(err)
+		return "", nil, r.restoreFrom.explain(err)
 	}
 	named, err := r.copy.namedCluster(ctx, r.out, found, "with --cluster ID")
 	if err != nil {
-		return "", err
+		return "", nil, err
 	}
-	return named.ID, nil
+	return named.ID, found, nil
 }
 
 // recordFormerEnds records in the progress the last index that the former cluster's archive has of each partition.

@@ -158,8 +158,7 @@ func (r *restoreRun) chooseCopy(ctx context.Context) error {
 	return nil
 }
 
-// readBestCopy sets r.copy to the first candidate that has a shop, or else to the first that names a cluster, or else
-// to the first of all.
+// readBestCopy sets r.copy to the first of the candidates with the best rank.
 func (r *restoreRun) readBestCopy(ctx context.Context, candidates []offsite.Name) error {
 	for _, name := range candidates {
 		content, err := r.copy.place.Read(ctx, name, r.copy.key, nil) // nil skips the shop's database
@@ -167,17 +166,41 @@ func (r *restoreRun) readBestCopy(ctx context.Context, candidates []offsite.Name
 			return fmt.Errorf("%s cannot be read: %w", name, err)
 		}
 
-		isFirst := r.copy.content == nil
-		addsCluster := !isFirst && r.copy.content.Cluster == "" && content.Cluster != ""
-		if isFirst || content.HasShop || addsCluster {
+		if r.copy.content == nil || r.rankOf(content) > r.rankOf(r.copy.content) {
 			r.copy.name = name
 			r.copy.content = content
 		}
-		if content.HasShop {
+		if r.rankOf(content) == shopOfWantedCluster {
 			break
 		}
 	}
 	return nil
+}
+
+// copyRank says how well a copy suits a restore. A cluster is "wanted" unless --cluster names another.
+type copyRank int
+
+const (
+	withoutCluster copyRank = iota
+	ofOtherCluster
+	ofWantedCluster
+	shopOfOtherCluster
+	shopOfWantedCluster
+)
+
+func (r *restoreRun) rankOf(content *offsite.Copy) copyRank {
+	isWanted := r.clusterID == "" || r.clusterID == content.Cluster
+	switch {
+	case content.HasShop && isWanted:
+		return shopOfWantedCluster
+	case content.HasShop:
+		return shopOfOtherCluster
+	case content.Cluster == "":
+		return withoutCluster
+	case isWanted:
+		return ofWantedCluster
+	}
+	return ofOtherCluster
 }
 
 // newestOfEach returns the names of each node's newest copies, at most count for a node. names is sorted newest first.
