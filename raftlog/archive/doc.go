@@ -33,7 +33,14 @@
 //   - Objects with foreign names are skipped with a warning, and never deleted.
 //   - Old segments are deleted only if a snapshot covers them that is old enough and was read back intact.
 //
+// # Reading
+//
+// Partition.Entries has 32 segments in flight, of which at most 64 MiB are in memory. A bucket gets one request for an
+// object. With the context of ForCommand, it also lists each partition only once.
+//
 // # Goroutines
+//
+// Partition.Entries has one for each segment in flight, and waits for them before it returns.
 //
 // Run has two per partition: segments do not wait for the daily snapshot. Each makes one access at a time, in a
 // goroutine of its own, which outlives Run only if the store hangs.

@@ -21,19 +21,26 @@ func listOwn(ctx context.Context, from Store, dir, after string) (own, foreign [
 		return nil, nil, err
 	}
 	for _, name := range names {
-		var wrong error
-		if path.Base(dir) == "log" {
-			_, wrong = parseSegment(name)
-		} else {
-			_, wrong = parseSnapshot(name)
-		}
-		if wrong == nil {
+		if isOwn(dir, name) {
 			own = append(own, name)
 		} else {
 			foreign = append(foreign, dir+"/"+name)
 		}
 	}
 	return own, foreign, nil
+}
+
+// isOwn reports whether a name in a directory is that of a segment or a snapshot.
+func isOwn(dir, name string) bool {
+	switch path.Base(dir) {
+	case "log":
+		_, err := parseSegment(name)
+		return err == nil
+	case "snapshot":
+		_, err := parseSnapshot(name)
+		return err == nil
+	}
+	return false
 }
 
 // Foreign returns the paths of foreign files among the partition's objects. They are never read or deleted.

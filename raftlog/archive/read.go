@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"iter"
 	"math"
 	"path"
 	"slices"
@@ -198,7 +197,8 @@ func getCluster(ctx context.Context, from Store, id string) (c Cluster, err erro
 	return c, nil
 }
 
-// Partition is the archived data of one partition. It is a source for package rebuild.
+// Partition is the archived data of one partition. It is a source for package rebuild, and belongs to one
+// goroutine.
 type Partition struct {
 	ctx       context.Context // the methods of rebuild.Source take no context
 	store     Store
@@ -206,6 +206,7 @@ type Partition struct {
 	snapshots []snapshot // the oldest first
 	segments  []*segment // sorted by their last entry
 	foreign   []string
+	stop      stop // set by At
 }
 
 // ReadPartition lists a partition's segments and snapshots.
@@ -291,50 +292,12 @@ func (p *Partition) Snapshots() ([]*raft.SnapshotMeta, error) {
 
 // OpenSnapshot returns a snapshot's content as package raftlog wrote it.
 func (p *Partition) OpenSnapshot(id string) (io.ReadCloser, error) {
-	return getSnapshot(p.ctx, p.store, p.dir+"/snapshot/"+id)
-}
-
-// Entries yields the entries from an index on, in order. It ends with raftlog.ErrLogGap if entries are missing, and
-// with ErrDamaged if a segment differs from what was shipped.
-func (p *Partition) Entries(from uint64) iter.Seq2[*raft.Log, error] {
-	return func(yield func(*raft.Log, error) bool) {
-		next, sum := from, chain{}
-		for _, s := range p.segments {
-			if s.end.last < next {
-				continue // too early, or shipped twice
-			}
-			entries, err := p.load(s, next, sum)
-			if err != nil {
-				yield(nil, err)
-				return
-			}
-			for _, l := range entries {
-				if !yield(l, nil) {
-					return
-				}
-			}
-			next, sum = s.end.last+1, s.end.chain
-		}
-	}
-}
-
-// load reads a segment's entries from index next on. sum is the hash chain's value before that entry; zero = unknown.
-func (p *Partition) load(s *segment, next uint64, sum chain) ([]*raft.Log, error) {
-	if s.first > next {
-		return nil, fmt.Errorf("%w: the archive lacks entries %d to %d", raftlog.ErrLogGap, next, s.first-1)
-	}
-	entries, err := getSegment(p.ctx, p.store, p.dir, s)
+	commandOf(p.ctx).beginStep()
+	content, err := getSnapshot(p.ctx, p.store, p.dir+"/snapshot/"+id)
 	if err != nil {
 		return nil, err
 	}
-	before := s.before
-	for entries[0].Index < next {
-		before, entries = before.after(entries[0]), entries[1:]
-	}
-	if sum != (chain{}) && s.before != (chain{}) && before != sum {
-		return nil, fmt.Errorf("%w: segment %s does not follow the one before it", ErrDamaged, s.name())
-	}
-	return entries, nil
+	return &reportedSnapshot{ReadCloser: content, of: p}, nil
 }
 
 // Span is a gapless part of the log that starts at a snapshot or at the log's beginning. Any moment in it can be
@@ -403,7 +366,9 @@ func (p *Partition) At(at time.Time) (*Partition, error) {
 	for _, s := range p.Spans() {
 		newest := s.Last == end // the newest span also covers later moments
 		if !at.Before(s.From) && (newest || !at.After(s.To)) {
-			return p.Part(s), nil
+			part := p.Part(s)
+			part.stop = stopAt(at, part.segments)
+			return part, nil
 		}
 	}
 	wanted := at.UTC().Format(time.RFC3339Nano)

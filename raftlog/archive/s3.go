@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"io/fs"
 	"net/url"
 	"path"
 	"slices"
@@ -22,6 +21,8 @@ const (
 	// partBytes is the size of the parts in which objects of unknown length are sent. One is in memory at a time; an
 	// object has 10,000 at most.
 	partBytes = 16 << 20
+	// maxIdleConnections keeps the connections of all requests that are sent ahead, and of those beside them.
+	maxIdleConnections = 2 * maxAhead
 )
 
 // bucket is a store in S3 or in a compatible service.
@@ -44,11 +45,16 @@ func openS3(u *url.URL) (Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("archive: insecure=%s is neither true nor false", query.Get("insecure"))
 	}
+	transport, err := minio.DefaultTransport(!insecure)
+	if err != nil {
+		return nil, fmt.Errorf("archive: %w", err)
+	}
+	transport.MaxIdleConnsPerHost = maxIdleConnections
 	client, err := minio.New(cmp.Or(query.Get("endpoint"), amazonS3), &minio.Options{
 		Creds: credentials.NewChainCredentials([]credentials.Provider{
 			&credentials.EnvAWS{}, &credentials.EnvMinio{}, &credentials.FileAWSCredentials{}, &credentials.IAM{},
 		}),
-		Region: query.Get("region"), Secure: !insecure,
+		Region: query.Get("region"), Secure: !insecure, Transport: transport,
 	})
 	if err != nil {
 		return nil, fmt.Errorf("archive: %w", err)
@@ -72,21 +78,18 @@ func (b *bucket) Put(ctx context.Context, name string, content io.Reader) error 
 }
 
 func (b *bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	object, err := b.client.GetObject(ctx, b.name, b.key(name), minio.GetObjectOptions{})
-	if err != nil {
-		return nil, err
-	}
-	if _, err := object.Stat(); err != nil { // this sends the request
-		_ = object.Close()
-		if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
-			err = fmt.Errorf("%w: %w", fs.ErrNotExist, err)
-		}
-		return nil, err
-	}
-	return object, nil
+	return startDownload(ctx, b.client, b.name, b.key(name))
 }
 
 func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) {
+	listAfter := func(after string) ([]string, error) { return b.list(ctx, dir, after) }
+	if after != "" {
+		return listAfter(after)
+	}
+	return commandOf(ctx).list(path.Join(b.client.EndpointURL().Host, b.name, b.key(dir)), listAfter)
+}
+
+func (b *bucket) list(ctx context.Context, dir, after string) ([]string, error) {
 	prefix := b.key(dir) + "/"
 	if prefix == "/" {
 		prefix = ""
@@ -95,6 +98,9 @@ func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) 
 	if after != "" {
 		o.StartAfter = prefix + after
 	}
+
+	command := commandOf(ctx)
+	command.beginStep()
 	var names []string
 	for object := range b.client.ListObjectsIter(ctx, b.name, o) {
 		if object.Err != nil {
@@ -104,6 +110,9 @@ func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) 
 			names = append(names, name)
 		}
 		goesOn(ctx)
+		if len(names) > 0 && len(names)%pageNames == 0 {
+			command.report("listed %d objects in %s", len(names), dir)
+		}
 	}
 	if err := ctx.Err(); err != nil { // if ctx ends between two pages, minio-go reports no error
 		return nil, err
@@ -113,5 +122,9 @@ func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) 
 }
 
 func (b *bucket) Delete(ctx context.Context, name string) error {
-	return b.client.RemoveObject(ctx, b.name, b.key(name), minio.RemoveObjectOptions{})
+	err := b.client.RemoveObject(ctx, b.name, b.key(name), minio.RemoveObjectOptions{})
+	if isMissing(err) { // Google answers so
+		return nil
+	}
+	return err
 }

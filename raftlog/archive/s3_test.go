@@ -13,6 +13,7 @@ import (
 	"net/url"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -38,14 +39,13 @@ type s3 struct {
 	filler, perPage int
 	requests, pages atomic.Int64
 	afterPage       func()
+
+	mu          sync.Mutex
+	listedAfter []string // start-after of each list of the log
 }
 
 func (s *s3) RoundTrip(r *http.Request) (*http.Response, error) {
 	w, query := httptest.NewRecorder(), r.URL.Query()
-	refuse := func(status int, code string) {
-		w.WriteHeader(status)
-		fmt.Fprintf(w, "<Error><Code>%s</Code></Error>", code)
-	}
 	var body []byte
 	if r.Body != nil {
 		var err error
@@ -60,9 +60,9 @@ func (s *s3) RoundTrip(r *http.Request) (*http.Response, error) {
 	r.Header.Set("Content-Length", fmt.Sprint(len(body)))
 	switch {
 	case s.slowsDown > 0 && s.requests.Add(1)%s.slowsDown == 0:
-		refuse(http.StatusServiceUnavailable, "SlowDown")
+		refuse(w, http.StatusServiceUnavailable, "SlowDown")
 	case s.locked && r.Method == http.MethodPut && !hasChecksum:
-		refuse(http.StatusBadRequest, "InvalidRequest")
+		refuse(w, http.StatusBadRequest, "InvalidRequest")
 	case query.Has("list-type"):
 		if !sleep(r.Context(), s.pageTime) {
 			return nil, r.Context().Err()
@@ -84,6 +84,11 @@ func (s *s3) list(w http.ResponseWriter, r *http.Request, query url.Values) {
 	done, prefix := 0, query.Get("prefix")
 	if _, err := fmt.Sscanf(query.Get("continuation-token"), token, &done); err == nil {
 		query.Del("continuation-token")
+	}
+	if strings.HasSuffix(prefix, "/log/") {
+		s.mu.Lock()
+		s.listedAfter = append(s.listedAfter, query.Get("start-after"))
+		s.mu.Unlock()
 	}
 	isEarly := strings.TrimRight(strings.TrimPrefix(query.Get("start-after"), prefix), "0") == ""
 	if done >= s.filler || !strings.HasSuffix(prefix, "/log/") || !isEarly {

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -59,15 +60,22 @@ func (s *segment) name() string {
 	return fmt.Sprintf("%020d-%020d-%013d-%x", s.end.last, s.first, s.end.millis, s.end.chain)
 }
 
+// path returns the segment's name in the store, given its partition's directory.
+func (s *segment) path(dir string) string { return dir + "/log/" + s.name() }
+
 // parseSegment parses a segment's name. The name does not contain the field before.
 func parseSegment(name string) (*segment, error) {
+	// A month has 650,000 names, for which fmt.Sscanf takes seconds. A field that fails to parse gives another name.
 	s := &segment{}
-	var sum string
-	_, err := fmt.Sscanf(strings.ReplaceAll(name, "-", " "), "%d %d %d %s", &s.end.last, &s.first, &s.end.millis, &sum)
-	if err == nil {
-		_, err = hex.Decode(s.end.chain[:], []byte(sum[:min(len(sum), 2*sha256.Size)]))
+	if fields := strings.Split(name, "-"); len(fields) == 4 {
+		s.end.last, _ = strconv.ParseUint(fields[0], 10, 64)
+		s.first, _ = strconv.ParseUint(fields[1], 10, 64)
+		s.end.millis, _ = strconv.ParseInt(fields[2], 10, 64)
+		sum, _ := hex.DecodeString(fields[3])
+		copy(s.end.chain[:], sum)
 	}
-	if err != nil || s.name() != name {
+
+	if s.name() != name {
 		return nil, fmt.Errorf("%w: %q is not a segment's name", ErrDamaged, name)
 	}
 	return s, nil
@@ -143,14 +151,19 @@ func (s *segment) unpack(b []byte) ([]*raft.Log, error) {
 }
 
 func getSegment(ctx context.Context, from Store, dir string, s *segment) ([]*raft.Log, error) {
-	r, err := getPlain(ctx, from, dir+"/log/"+s.name())
+	r, err := getPlain(ctx, from, s.path(dir))
 	if err != nil {
 		return nil, err
 	}
 	defer r.Close()
-	content, err := io.ReadAll(r)
+	content, err := readSegment(r)
 	if err != nil {
 		return nil, err
 	}
 	return s.unpack(content)
+}
+
+// readSegment reads a segment's object. It cuts off an object that is too large for one, which unpack then refuses.
+func readSegment(object io.Reader) ([]byte, error) {
+	return io.ReadAll(io.LimitReader(object, 2*maxSegmentBytes))
 }
