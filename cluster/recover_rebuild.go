@@ -113,7 +113,7 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (rebuilt *Rebuilt,
 	// With a restore point the log is replayed twice: first to its end, and then only up to that point.
 	rebuilt = &Rebuilt{}
 	if o.UntilMillis != 0 {
-		if err := rebuilt.replayToEnd(source, options, o.OnLater); err != nil {
+		if options.LastIndex, err = rebuilt.replayToEnd(source, options, o.OnLater); err != nil {
 			return nil, err
 		}
 	}
@@ -134,8 +134,10 @@ func (r *Remains) rebuild(partition uint32, o RebuildOptions) (rebuilt *Rebuilt,
 }
 
 // replayToEnd replays the log to its end. That yields the changes after the restore point and verifies the state before
-// it.
-func (r *Rebuilt) replayToEnd(source *partitionRemains, o rebuild.Options, onLater func(uint64, int64, []byte)) error {
+// it. It returns the index of the last entry up to that point.
+func (r *Rebuilt) replayToEnd(
+	source *partitionRemains, o rebuild.Options, onLater func(uint64, int64, []byte),
+) (restorePoint uint64, _ error) {
 	later := false // the replay has passed the restore point
 	o.OnChange = func(index uint64, nowMillis int64, changes []byte) {
 		if later && onLater != nil {
@@ -144,8 +146,9 @@ func (r *Rebuilt) replayToEnd(source *partitionRemains, o rebuild.Options, onLat
 	}
 	s, err := rebuild.Run(source, o) // stops at the restore point
 	if err != nil {
-		return err
+		return 0, err
 	}
+	restorePoint, _ = s.Position()
 
 	// An error after the restore point does not prevent the restore. It is reported in Later.
 	later = true
@@ -165,7 +168,7 @@ func (r *Rebuilt) replayToEnd(source *partitionRemains, o rebuild.Options, onLat
 		laterErr = fmt.Errorf("API keys that were revoked later may be valid again, check them: %w", laterErr)
 	}
 	r.Later = errors.Join(laterErr, source.gapErr)
-	return nil
+	return restorePoint, nil
 }
 
 // replayAfterGap replays the part of an archive after a gap, for its registers and revisions. Its checkpoints say

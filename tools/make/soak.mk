@@ -7,6 +7,12 @@
 ## all random logs of the released feature levels give the hashes, results and feed of their releases
 soak.levels = $(TEST) -timeout 3h -v ./actors/internal/leveltest -args -full
 
+## a restore of 6,000 objects from a bucket that is 20 ms away, beside release 1.0.0; needs the git history
+soak.restore = tools/with-old 1.0.0 $(TEST) -timeout 1h -v ./cmd/parterre -run FarBucket -args -objects 6000 -old
+
+## the time of a restore after a day's sale, from a bucket that is 20 ms away
+soak.restore-day = $(TEST) -timeout 1h -v ./cmd/parterre -run FarBucket -args -objects 21600
+
 ROWS := $(sort $(patsubst soak.%,%,$(filter soak.%,$(.VARIABLES))))
 
 # tools/run-targets runs targets, so each row is one for it.

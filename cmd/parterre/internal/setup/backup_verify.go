@@ -93,12 +93,28 @@ func (c *backupConfig) verifyPartition(out io.Writer, p *archive.Partition, numb
 	}
 
 	for _, span := range p.Spans() {
-		// Rebuilding the state at each of these moments reads every snapshot and entry of the span.
-		part := p.Part(span)
-		for _, until := range part.Moments() {
-			if err := c.verifyState(out, part, rebuild.Options{Partition: number, UntilMillis: until}); err != nil {
-				return err
-			}
+		if err := c.verifySpan(out, p.Part(span), number); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// verifySpan rebuilds the state just before each snapshot, and at the end. That reads every snapshot and entry.
+func (c *backupConfig) verifySpan(out io.Writer, span *archive.Partition, number uint32) error {
+	newestFirst, err := span.Snapshots()
+	if err != nil {
+		return err
+	}
+
+	moments := span.Moments()
+	for i, until := range moments {
+		o := rebuild.Options{Partition: number, UntilMillis: until}
+		if later := len(moments) - 1 - i; later > 0 { // the entries after that snapshot are left to the later moments
+			o.LastIndex = newestFirst[later-1].Index
+		}
+		if err := c.verifyState(out, span, o); err != nil {
+			return err
 		}
 	}
 	return nil
