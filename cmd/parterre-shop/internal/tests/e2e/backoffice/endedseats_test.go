@@ -85,63 +85,77 @@ func TestAnEarlierSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
 	h.Olga.Fills("New seat 1", "A-1-4", "Why", "a new code")
 	h.Olga.Press("Change the seats")
 	h.Olga.Sees("The seats are changed").Lacks("has the same code")
-	if _, err := h.Core.CheckIn(ctx, "a", printed, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
+	wantVoid(t, h.Core, printed)
+}
+
+// takeReturnedTicketsSeat moves a ticket away from the seat A-1-1, returns it, and moves the order's other ticket
+// there. It opens the order's page, and returns that with the returned ticket's first name.
+func takeReturnedTicketsSeat(
+	t *testing.T, h *newHome, move func(o *client.Order, from, to string),
+) (printed, page string) {
+	ctx := t.Context()
+	h.MovesIn("tickets", "Order;Date;Seat;Price\n1;1.3.2090;A-1-1;40\n1;1.3.2090;A-1-2;40\n")
+	orders, err := h.Core.Orders(ctx, "a", client.ListQuery{}, client.Strong())
+	e2e.Succeeds(t, err)
+	o := &orders.Orders[0]
+	printed = o.Places[0].Ticket
+	page = "/staff/orders/" + o.Reference
+
+	move(o, "A-1-1", "A-2-1")
+	o, err = h.Core.Order(ctx, "a", o.Order, client.Strong())
+	e2e.Succeeds(t, err)
+	moved := o.Places[slices.IndexFunc(o.Places, func(p client.Place) bool { return p.Seat == "A-2-1" })]
+	_, err = h.Core.CancelTickets(ctx, "a", o.Order, []string{moved.Ticket})
+	e2e.Succeeds(t, err)
+	h.AwaitCopy(t, "a")
+	h.Olga.Open(page)
+	h.Olga.Lacks("the same code")
+
+	move(o, "A-1-2", "A-1-1")
+	h.AwaitCopy(t, "a")
+	h.Olga.Open(page)
+	return printed, page
+}
+
+func wantVoid(t *testing.T, core *client.Client, ticket string) {
+	t.Helper()
+	if _, err := core.CheckIn(t.Context(), "a", ticket, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
 		t.Errorf("the returned ticket's first code gets %v", err)
 	}
 }
 
-// A change of the hall does not record which ticket has got which seat. Nor did the moves of release 0.4.0.
+// The moves of release 0.4.0 did not record which ticket has got which seat. A change of the hall below feature level 8
+// has left the same history.
 func TestAnUntracedSeatOfAReturnedTicketOnTheOrdersPage(t *testing.T) {
-	for name, move := range map[string]func(core *client.Client, o *client.Order, from, to string) error{
-		"change of the hall": func(core *client.Client, _ *client.Order, from, to string) error {
-			e, err := core.Event(t.Context(), "a", client.Strong())
-			if err != nil {
-				return err
-			}
-			if _, err := core.PatchEvent(t.Context(), "a", client.Settings{State: "paused"}); err != nil {
-				return err
-			}
-			_, err = core.MoveEvent(t.Context(), "a", client.MoveRequest{Chart: e.Chart, Places: map[string]string{from: to}})
-			return err
-		},
-		"release 0.4.0": func(core *client.Client, o *client.Order, from, to string) error {
-			_, err := core.ChangeOrder(t.Context(), "a", o.Order, client.OrderChangeRequest{
-				Remove: &client.Selection{Seats: []string{from}}, Add: &client.Selection{Seats: []string{to}}, Override: true,
-			})
-			return err
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			h, ctx := openNewHome(t), t.Context()
-			h.MovesIn("tickets", "Order;Date;Seat;Price\n1;1.3.2090;A-1-1;40\n1;1.3.2090;A-1-2;40\n")
-			orders, err := h.Core.Orders(ctx, "a", client.ListQuery{}, client.Strong())
-			e2e.Succeeds(t, err)
-			o := &orders.Orders[0]
-			printed, page := o.Places[0].Ticket, "/staff/orders/"+o.Reference
-
-			e2e.Succeeds(t, move(h.Core, o, "A-1-1", "A-2-1"))
-			o, err = h.Core.Order(ctx, "a", o.Order, client.Strong())
-			e2e.Succeeds(t, err)
-			moved := o.Places[slices.IndexFunc(o.Places, func(p client.Place) bool { return p.Seat == "A-2-1" })]
-			_, err = h.Core.CancelTickets(ctx, "a", o.Order, []string{moved.Ticket})
-			e2e.Succeeds(t, err)
-			h.AwaitCopy(t, "a")
-			h.Olga.Open(page)
-			h.Olga.Lacks("the same code")
-
-			e2e.Succeeds(t, move(h.Core, o, "A-1-2", "A-1-1"))
-			h.AwaitCopy(t, "a")
-			h.has(1, "("+revivedOrders+") as revived")
-			h.Olga.Open(page)
-			h.Olga.Sees("may have the same code").Sees(`name="ticket" value="` + printed)
-
-			h.Olga.Open(page + "/seats/a")
-			h.Olga.Fills("New seat 1", "A-1-4", "Why", "a new code")
-			h.Olga.Press("Change the seats")
-			h.Olga.Sees("The seats are changed").Lacks("the same code")
-			if _, err := h.Core.CheckIn(ctx, "a", printed, client.Scan{}); client.CodeOf(err) != client.CodeTicketVoid {
-				t.Errorf("the returned ticket's first code gets %v", err)
-			}
+	h := openNewHome(t)
+	printed, page := takeReturnedTicketsSeat(t, h, func(o *client.Order, from, to string) {
+		_, err := h.Core.ChangeOrder(t.Context(), "a", o.Order, client.OrderChangeRequest{
+			Remove: &client.Selection{Seats: []string{from}}, Add: &client.Selection{Seats: []string{to}}, Override: true,
 		})
-	}
+		e2e.Succeeds(t, err)
+	})
+	h.has(1, "("+revivedOrders+") as revived")
+	h.Olga.Sees("may have the same code").Sees(`name="ticket" value="` + printed)
+
+	h.Olga.Open(page + "/seats/a")
+	h.Olga.Fills("New seat 1", "A-1-4", "Why", "a new code")
+	h.Olga.Press("Change the seats")
+	h.Olga.Sees("The seats are changed").Lacks("the same code")
+	wantVoid(t, h.Core, printed)
+}
+
+func TestAMoveThroughTheAPIRevivesNoCodeOfTheShop(t *testing.T) {
+	h, ctx := openNewHome(t), t.Context()
+	printed, _ := takeReturnedTicketsSeat(t, h, func(_ *client.Order, from, to string) {
+		e, err := h.Core.Event(ctx, "a", client.Strong())
+		e2e.Succeeds(t, err)
+		_, err = h.Core.PatchEvent(ctx, "a", client.Settings{State: "paused"})
+		e2e.Succeeds(t, err)
+		_, err = h.Core.MoveEvent(ctx, "a", client.MoveRequest{Chart: e.Chart, Places: map[string]string{from: to}})
+		e2e.Succeeds(t, err)
+	})
+
+	h.has(0, "("+revivedOrders+") as revived")
+	h.Olga.Lacks("the same code")
+	wantVoid(t, h.Core, printed)
 }
