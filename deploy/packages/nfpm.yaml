@@ -23,6 +23,7 @@ contents:
   - {src: deploy/systemd/parterre-shop-backup.service, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/parterre-backup.timer, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/parterre-fence.service, dst: /usr/lib/systemd/system/}
+  - {src: deploy/systemd/parterre-replaced.service, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/parterre-send.service, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/parterre-send.timer, dst: /usr/lib/systemd/system/}
   - {src: deploy/systemd/nightly-backup, dst: /usr/lib/parterre/nightly-backup, file_info: {mode: 0755}}

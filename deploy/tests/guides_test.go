@@ -35,7 +35,7 @@ func awaitSold(h *testhosts.Host, key string, orders int) {
 // startAgain follows "Start a cluster from setup again".
 func startAgain(t *testing.T, first *testhosts.Host, others ...*testhosts.Host) {
 	page := commandsOf(t, "recover")
-	join := strings.Replace(page[3], "ptj1_…", testhosts.Token(first.Run(page[2])), 1)
+	join := strings.Replace(page[3], "ptj1_…", testhosts.Token(first.Run("echo yes | {\n"+page[2]+"\n}")), 1)
 	hasPrinted(t, joinAtOnce(t, join, others...), "vote: any one may fail")
 	first.Await("parterre status")
 }

@@ -54,8 +54,8 @@ func (s Settings) EncryptsArchive() bool {
 }
 
 // ErrReplaced says that another server has taken this server's place.
-var ErrReplaced = errors.New("a restore has replaced this server, and both would sell the same seats: see " +
-	`"If a former server comes back" on the manual's page "Restore a cluster"`)
+var ErrReplaced = errors.New("a recovery or a restore has replaced this server, and both would sell the same " +
+	`seats: see "If a former server comes back" on the manual's page "Restore a cluster"`)
 
 // CheckNoRestore returns an error if a restore has replaced this server, or is unfinished on it.
 func CheckNoRestore() error {

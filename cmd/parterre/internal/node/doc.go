@@ -20,6 +20,7 @@
 //	               files.go divides the limit of open files
 //	TLS            certificates*.go; authority.go signs the node's certificates with the cluster's own authority
 //	new hosts      enrolment.go gives settings and keys to a host with a token
+//	the fence      replaced.go stops a node whose cluster is replaced; unfenced.go keeps a new cluster waiting for that
 //	encryption     encryption_keys.go, archive_key.go
 //	diagnostics    logger.go, accesslog.go, metrics.go, raftmetrics*.go, raftsink.go, record.go, redact.go;
 //	               facts.go gathers what `parterre status` shows

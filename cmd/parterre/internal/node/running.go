@@ -15,9 +15,9 @@ import (
 	"github.com/parterre/parterre/internal/tracing"
 )
 
-// This file starts a node, serves requests with it, and ends it in one of three ways: drain after a signal, failStop
-// after a disk fault, or giveUp if it cannot serve. The "owner's socket" is a Unix socket in the data directory, on
-// which requests need no key.
+// This file starts a node, serves requests with it, and ends it in one of four ways: drain after a signal, failStop
+// after a disk fault, giveUp if it cannot serve, or stopReplaced (replaced.go). The "owner's socket" is a Unix socket
+// in the data directory, on which requests need no key.
 
 // runningNode is a node while this process runs it.
 type runningNode struct {
@@ -26,6 +26,7 @@ type runningNode struct {
 	log             *slog.Logger
 	front           *front        // the HTTP servers
 	node            *cluster.Node // set by start
+	marks           *markWatch    // finds out that another cluster has replaced this one
 	fatal           chan error    // the node had to stop, since its disk failed
 	ownerSocketOnce sync.Once     // opens the owner's socket
 }
@@ -46,6 +47,10 @@ func (n *runningNode) start(ctx context.Context, config cluster.Config, listener
 
 	if n.node, err = cluster.Start(ctx, config); err != nil {
 		return err
+	}
+
+	if err := n.settings.forgetUnfenced(); err != nil {
+		n.log.Warn("the note of the recovery or restore stays in the data directory", "error", err)
 	}
 
 	// If enrolment is nil, its handler answers that the node has no authority.
@@ -122,6 +127,8 @@ func (n *runningNode) run(ctx context.Context, listeners *listeners) error {
 		return n.failStop(err)
 	case err := <-n.front.failed:
 		return n.giveUp(err)
+	case <-n.marks.replaced:
+		return n.stopReplaced(endRecording)
 	case <-ctx.Done():
 		return n.drain(endRecording)
 	}

@@ -60,6 +60,9 @@ func newServe(std cli.Streams) *cobra.Command {
 			return settings.logExit(std, cli.ExitFailure, err)
 		}
 		err = serve(cmd.Context(), settings, r, registry)
+		if _, isFenced := errors.AsType[fencedError](err); isFenced && settings.Sysexits {
+			return settings.logExit(std, exitWrongSettings, err) // after that code, systemd does not restart the node
+		}
 		return settings.logExit(std, cli.ExitFailure, err)
 	}
 	return cmd
@@ -86,7 +89,7 @@ func (c *Config) logWarnings(flags *pflag.FlagSet, r *reloader) {
 	}
 }
 
-// serve runs a node until ctx ends (drain) or the node must stop (a disk fault).
+// serve runs a node until ctx ends (drain) or the node must stop (a disk fault, or its cluster is replaced).
 func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Registry) error {
 	// gcpace makes garbage collections rare, by letting the heap grow by Headroom bytes between two of them.
 	useLargePages(gcpace.Headroom)
@@ -110,6 +113,14 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 		return err
 	}
 
+	if err := c.checkFenced(); err != nil {
+		return err
+	}
+	marks := c.newMarkWatch(r.log)
+	if err := marks.start(ctx); err != nil {
+		return err
+	}
+
 	listeners, err := c.listen()
 	if err != nil {
 		return err
@@ -121,7 +132,7 @@ func serve(ctx context.Context, c *Config, r *reloader, registry *prometheus.Reg
 	}
 
 	// The front starts before the node, since the node may wait long for the other nodes.
-	n := &runningNode{settings: c, reloader: r, log: r.log, fatal: make(chan error, 1)}
+	n := &runningNode{settings: c, reloader: r, log: r.log, marks: marks, fatal: make(chan error, 1)}
 	n.front = startFront(c, listeners, r.certificates, registry, r.log)
 	if err := n.start(ctx, config, listeners); err != nil {
 		n.front.close()

@@ -4,7 +4,7 @@
 // # Objects
 //
 //	server/installation             a hash of the recovery key's public half: whose backups these are
-//	server/replaced-<cluster id>    a restore has replaced that cluster; with -<node>, only that host
+//	server/replaced-<cluster id>    a recovery or restore has replaced that cluster; with -<node>, only that host
 //	server/unfinished-<cluster id>  a restore has made that cluster, and has not replaced the former one yet
 //	server/<node>/<time>.age        a tar, encrypted with age for the recovery key
 //

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"os"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -15,16 +16,17 @@ import (
 	"github.com/parterre/parterre/internal/osuser"
 )
 
-// This file keeps an old server from selling after `setup --restore` has replaced it by another host, since both would
-// sell the same seats. That is called fencing. The restore leaves a mark at the backup address, and each server looks
-// for that mark at its boot and before each hourly copy.
+// This file keeps a former server from selling once a recovery or restore has replaced it (see fence.go). A node looks
+// for the mark at the backup address itself. The host does so too, as root, since it must also stop its shop: at its
+// boot, before each hourly copy, and when its node has stopped with an error.
 
 // fenceTimeout is how long a failing backup address may delay node and shop at a boot.
 const fenceTimeout = 10 * time.Second
 
-// newFence returns the command of parterre-fence.service.
+// newFence returns the command of parterre-fence.service and parterre-replaced.service.
 func newFence() *cobra.Command {
-	return &cobra.Command{
+	stopsShop := false
+	cmd := &cobra.Command{
 		Use:    "fence",
 		Short:  "Keep node and shop from starting if a restore has replaced this server",
 		Hidden: true,
@@ -37,12 +39,18 @@ func newFence() *cobra.Command {
 
 			select {
 			case err := <-done:
+				if stopsShop && errors.Is(err, server.ErrReplaced) {
+					err = errors.Join(err, server.Systemctl(cmd.Context(), "stop", server.ShopUnit))
+				}
 				return cli.Fail(cli.ExitFailure, err) // nil if err is nil
 			case <-time.After(fenceTimeout + time.Second):
 				return cli.Fail(cli.ExitFailure, errors.New("the backup address hangs: check its mount"))
 			}
 		},
 	}
+
+	cmd.Flags().BoolVar(&stopsShop, "stop-shop", false, "also stop a shop that runs")
+	return cmd
 }
 
 // fence asks the backup address whether a restore has replaced this server. If so, it writes the file that keeps node
@@ -89,4 +97,15 @@ func (a backupAddress) checkNotReplaced(ctx context.Context, settings server.Set
 		return server.ErrReplaced
 	}
 	return a.explain(err)
+}
+
+// forgetReplaced lets a former host serve a new cluster, once the former cluster's data has left its data directory. A
+// host with a shop stays fenced, since the new cluster may have another shop.
+func (s *setupRun) forgetReplaced() error {
+	joinsEmpty := s.token != nil && !s.hasData()
+	hasNewCluster := s.unfenced != nil && !s.unfenced.MayStart
+	if server.Exists(server.ShopSettings) || (!joinsEmpty && !hasNewCluster) {
+		return nil
+	}
+	return os.RemoveAll(server.Replaced)
 }

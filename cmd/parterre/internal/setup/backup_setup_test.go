@@ -69,7 +69,8 @@ func TestBackupAndRestoreRespectAnOwnInterval(t *testing.T) {
 	if archiveSettings(nil, "s3://b")[name] != "4s" || archiveSettings(own, "s3://b")[name] != "" {
 		t.Error("exactly the nodes without an interval must get one")
 	}
-	if quietTimeOf(nil) != 30*time.Second || quietTimeOf(own) <= 2*time.Minute {
+	if quietTimeOf(nil) != 30*time.Second || quietTimeOf(server.Settings{name: "4s"}) != 20*time.Second ||
+		quietTimeOf(own) <= 2*time.Minute {
 		t.Errorf("a restore watches for %s and %s", quietTimeOf(nil), quietTimeOf(own))
 	}
 }

@@ -32,6 +32,7 @@
 //	restore.go          `restore` makes a new cluster from an archive or a data directory, at a chosen time
 //	restore_host*.go    `setup --restore` brings a whole server back, with its settings and shop
 //	restore_copy.go     for both restores: the copy says which cluster's archive to believe
+//	fence*.go           for all three: `setup` stops the former cluster before the new one sells
 //
 // This package imports the packages ctl and node.
 package setup

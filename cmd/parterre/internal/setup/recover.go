@@ -179,8 +179,12 @@ func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (
 func (c *successorConfig) found(
 	out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, s cluster.Successor,
 ) error {
+	note := node.Unfenced{Known: knownEnds(all), IsPaused: s.Pause}
 	id, err := r.Found(s, all)
 	if err != nil {
+		return err
+	}
+	if err := note.Write(s.Dir); err != nil {
 		return err
 	}
 
@@ -192,7 +196,8 @@ Then each other one, with an empty data directory, under its old name or a new o
   parterre member add NAME --peer HOST:PORT --wait
   parterre member promote NAME
 On a host from 'parterre setup', do this instead: make that directory the service's data directory, and run
-'sudo parterre setup'. It starts the node, and prints the command for the other hosts.
+'sudo parterre setup'. It stops the former cluster through the backup address, starts the node, and prints the
+command for the other hosts. After 'setup --backup', a hand-made node needs that command, too.
 `, s.Dir, id, r.Cluster(), s.Self.Node, s.Self.Peer, s.Dir)
 	return err
 }

@@ -41,8 +41,10 @@ type restoreProgress struct {
 	IsUnpacked    bool   `json:"is_unpacked"`
 	IsReplacing   bool   `json:"is_replacing"` // this restore may have marked the former cluster as replaced
 	IsRecovered   bool   `json:"is_recovered"` // the shop may be selling
-	// FormerEnds has the last restored index of each partition, until the former cluster is marked as replaced.
+	// FormerEnds has the last restored index of each partition, until the former cluster has stopped.
 	FormerEnds []uint64 `json:"former_ends"`
+	// Restored has the last entry of each partition that the new cluster has got from the former one.
+	Restored []node.LogEnd `json:"restored,omitempty"`
 }
 
 // runRestore does `setup --restore`, or continues it where an earlier run has stopped.

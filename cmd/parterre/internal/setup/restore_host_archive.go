@@ -27,19 +27,23 @@ func (r *restoreRun) readArchive(ctx context.Context) error {
 	if err := r.recordFormerEnds(ctx, former); err != nil {
 		return err
 	}
+	f, err := r.watchFormer(ctx, former)
+	if err != nil {
+		return err
+	}
 
 	// The watch begins before the rebuild, whose time counts towards it.
 	began := time.Now()
-	quietTime := quietTimeOf(r.formerSettings())
-	fmt.Fprintf(r.out, "Reading the archive, and watching it for %s.\n", quietTime)
+	fmt.Fprintf(r.out, "Reading the archive, and watching it for %s.\n", f.quietTime)
 	if err := r.rebuild(ctx, former.ID); err != nil {
 		return r.explainRebuildError(err)
 	}
+	r.progress.Restored = knownEnds(r.states)
 
 	if answering := r.remains.Answering(ctx); len(answering) > 0 {
 		return fmt.Errorf("the former cluster still answers: %s. %s", strings.Join(answering, ", "), joinOrStopAdvice)
 	}
-	if err := r.awaitQuietArchive(ctx, former, began.Add(quietTime)); err != nil {
+	if err := f.checkQuiet(ctx, began.Add(f.quietTime)); err != nil {
 		return err
 	}
 
@@ -48,11 +52,12 @@ func (r *restoreRun) readArchive(ctx context.Context) error {
 		fmt.Fprintln(r.out, plainArchiveWarning)
 	}
 	newestEntry := time.UnixMilli(newestLogMillis(r.states))
-	if err := r.confirmFormerIsOff(ctx, "Sales up to "+withAge(newestEntry, time.Now())); err != nil {
+	r.printDataAge("Sales up to " + withAge(newestEntry, time.Now()))
+	if err := f.confirmEnd(ctx, r.prompt()); err != nil {
 		return err
 	}
 	// If the operator has stopped a server only during the question, it has archived entries that the rebuild lacks.
-	return r.checkArchiveHasNotGrown(ctx, former)
+	return f.checkQuiet(ctx, time.Now())
 }
 
 // chooseCluster returns the cluster to restore, and records its id in the progress.

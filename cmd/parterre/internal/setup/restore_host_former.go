@@ -21,10 +21,13 @@ import (
 //	                        (the caller then starts the node, which writes that archive)
 //	markFormerReplaced   2. stores IsReplacing in the progress
 //	                     3. removes the mark of step 1, and then marks the former cluster as replaced
-//	                     4. clears FormerEnds in the progress: the handover is done
+//	                     4. waits until the former cluster has stopped (fence.go)
+//	                     5. clears FormerEnds in the progress: the handover is done
+//
+// The new cluster's events are paused and its shop is off, so it gives out no seat until then.
 //
 // Both functions first check that the restore is not "overtaken": that the former cluster has not run again, and that
-// no other restore has replaced it, since this restore read the archive.
+// no other restore has replaced it, since this restore read the archive. With --stop-former, the former cluster may run.
 //
 // If the cluster has survived, and this host only joins it, only the shop's former host is marked as replaced.
 
@@ -35,11 +38,13 @@ var errOvertaken = errors.New("a former server or another restore has run since 
 // succession has what a restore needs to read and write the marks at its address.
 type succession struct {
 	offsite.Place
-	publicKey  *age.X25519Recipient // the public half of the recovery key
-	newCluster archive.Cluster      // the cluster that this host's node belongs to now
+	publicKey   *age.X25519Recipient // the public half of the recovery key
+	newCluster  archive.Cluster      // the cluster that this host's node belongs to now
+	stopsFormer bool                 // --stop-former
 }
 
 func (r *restoreRun) openSuccession() (s succession, err error) {
+	s.stopsFormer = r.stopsFormer
 	s.publicKey, err = readPublicKey()
 	if err != nil {
 		return s, err
@@ -110,6 +115,9 @@ func (s succession) isOvertaken(ctx context.Context, p restoreProgress) (bool, e
 	if isReplaced {
 		return s.wasReplacedByAnotherRestore(ctx, p)
 	}
+	if s.stopsFormer {
+		return false, nil
+	}
 	return s.hasFormerRunAgain(ctx, p)
 }
 
@@ -145,7 +153,15 @@ func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 		return r.markShopHostReplaced(ctx, s)
 	}
 
+	if len(r.progress.FormerEnds) == 0 { // an earlier run has done the handover
+		return nil
+	}
+
 	if err := r.awaitArchive(ctx, r.restoreFrom); err != nil {
+		return err
+	}
+	f, err := r.openRestoreFence(ctx, s.publicKey, r.settings, s.newCluster, s.newCluster.ID)
+	if err != nil {
 		return err
 	}
 	if err := r.checkFormerStayedOff(ctx, s); err != nil {
@@ -157,9 +173,14 @@ func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 	if err := r.saveProgress(); err != nil {
 		return err
 	}
-	if err := s.MarkSuccessor(ctx, s.publicKey, s.newCluster); err != nil {
-		return r.restoreFrom.explain(err)
+	if err := f.mark(ctx, s.newCluster); err != nil {
+		return err
 	}
+
+	if err := f.awaitStop(ctx); err != nil {
+		return err
+	}
+	f.printLater(f.laterThan(s.newCluster, r.progress.Restored), settleBeforeSale)
 
 	r.progress.FormerEnds = nil // the handover is done
 	return r.saveProgress()

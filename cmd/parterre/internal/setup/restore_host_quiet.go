@@ -10,21 +10,18 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"time"
 
-	"github.com/parterre/parterre/actors/typed"
+	"filippo.io/age"
+
 	"github.com/parterre/parterre/cmd/internal/server"
-	"github.com/parterre/parterre/cmd/parterre/internal/ctl"
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
 // This file makes sure that the former server, which `parterre setup --restore` replaces, no longer runs: both would
-// sell the same seats. It probes the former shop, watches whether the archive still grows, and asks the operator.
+// sell the same seats. It probes the former shop, and prepares the fence (fence.go), which watches the archive.
 
 const (
-	// quietPoll is the time between two checks whether the archive grows.
-	quietPoll = 5 * time.Second
 	// formerShopTimeout is how long the former server may take to answer.
 	formerShopTimeout = 3 * time.Second
 
@@ -85,56 +82,50 @@ func shopAnswers(ctx context.Context, shop *url.URL, host string) bool {
 	return string(text) == alive && answer.TLS.PeerCertificates[0].VerifyHostname(shop.Hostname()) == nil
 }
 
-// awaitQuietArchive watches the former cluster's archive until a deadline. A former server that cannot be reached from
-// here may still run, and its archive then grows.
-func (r *restoreRun) awaitQuietArchive(ctx context.Context, former archive.Cluster, deadline time.Time) error {
-	for time.Now().Before(deadline) {
-		if !ctl.Sleep(ctx, quietPoll) {
-			return ctx.Err()
-		}
-		if err := r.checkArchiveHasNotGrown(ctx, former); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// checkArchiveHasNotGrown returns an error if the former cluster has archived entries since recordFormerEnds.
-func (r *restoreRun) checkArchiveHasNotGrown(ctx context.Context, former archive.Cluster) error {
-	ends, err := r.copy.place.Ends(ctx, former)
+// watchFormer returns the fence for the cluster that is restored, after a first look at the archives.
+func (r *restoreRun) watchFormer(ctx context.Context, former archive.Cluster) (*clusterFence, error) {
+	const noNewCluster = ""
+	f, err := r.openRestoreFence(ctx, r.copy.key.Recipient(), r.formerSettings(), former, noNewCluster)
 	if err != nil {
-		return r.restoreFrom.explain(err)
+		return nil, err
 	}
-	if !slices.Equal(ends, r.progress.FormerEnds) {
-		return errors.New("the archive still grows, so a former server runs. " + joinOrStopAdvice)
-	}
-	return nil
+	return f, f.checkQuiet(ctx, time.Now())
 }
 
-// quietTimeOf returns how long the archive must stay unchanged before the former cluster counts as stopped. A cluster
-// that still sells would add to its archive within that time.
-func quietTimeOf(settings server.Settings) time.Duration {
-	const margin = 20 * time.Second
-	text, _ := readSetting(settings, "archive-interval") // no node runs with a wrong value
-	interval, _ := time.ParseDuration(text)
-	return max(interval, archive.DefaultInterval) + margin
+// openRestoreFence returns the fence for the relatives of a cluster, apart from the new cluster.
+func (r *restoreRun) openRestoreFence(
+	ctx context.Context, publicKey *age.X25519Recipient, settings server.Settings, of archive.Cluster, newID string,
+) (*clusterFence, error) {
+	f, err := r.openFence(r.restoreFrom, publicKey, settings)
+	if err != nil {
+		return nil, err
+	}
+	if err := f.findFormer(ctx, of, newID); err != nil {
+		return nil, err
+	}
+
+	f.setEnds(r.progress.FormerCluster, r.progress.FormerEnds)
+	return f, nil
 }
 
-// confirmFormerIsOff says how recent the data is, and asks whether the former server is off for good, which no check
-// can prove. sales begins the sentence about the data, such as "The cluster has all sales".
-func (r *restoreRun) confirmFormerIsOff(ctx context.Context, sales string) error {
-	fmt.Fprintln(r.out, "This is no rehearsal: a former server stops for good once it reads the address, at a boot or\n"+
-		"with its hourly copy. Until then it would sell the same seats.")
-
+// printDataAge says how recent the data is. sales begins the sentence, such as "The cluster has all sales".
+func (r *restoreRun) printDataAge(sales string) {
 	copied := "settings"
 	if r.copy.content.HasShop {
 		copied = "names" // of the customers, which only the shop's database has
 	}
 	fmt.Fprintf(r.out, "%s, %s up to %s.\n", sales, copied, withAge(r.copy.name.At, time.Now()))
 	fmt.Fprintln(r.out, "If that is older than you expect, answer no: a later backup address may have newer data.")
+}
 
-	answer := r.prompt().Ask(ctx, "Is the former server switched off for good? (yes/no) ")
-	if isOff, _ := typed.YesOrNo(answer); !isOff {
+// confirmFormerIsOff asks whether the shop's former host is off for good, which no check can prove. sales is for
+// printDataAge.
+func (r *restoreRun) confirmFormerIsOff(ctx context.Context, sales string) error {
+	fmt.Fprintln(r.out, "This is no rehearsal: a former server stops for good once it reads the address, at a boot or\n"+
+		"with its hourly copy. Until then it would sell the same seats.")
+	r.printDataAge(sales)
+
+	if !isYes(r.prompt().Ask(ctx, "Is the former server switched off for good? (yes/no) ")) {
 		return errors.New("the answer was not yes. " + switchOffAdvice)
 	}
 	return nil

@@ -34,12 +34,14 @@ type setupRun struct {
 	address            netip.Addr   // this host's address, at which the other nodes reach it
 	partitions         int
 	regions, httpPlain bool
+	stopsFormer        bool // --stop-former
 	backupFlags
 
 	settings    server.Settings // the node's file as it is now
 	user        osuser.User     // the user of the node's service
 	api         *client.Client  // asks this host's node through the owner's socket
 	pendingTask setupTask       // the unfinished task that pendingTaskFile names; "" = there is none
+	unfenced    *node.Unfenced  // the data directory's note that its former cluster is not stopped yet; nil = there is none
 
 	isBackupUnchanged  bool          // --backup has changed nothing
 	formerPlainArchive backupAddress // an unencrypted archive that --backup has moved away from; "" = there is none
@@ -71,6 +73,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 			"first key and a token. With a token it joins that cluster; the token - is read from standard input. New nodes\n" +
 			"vote once they make three or five. With --address, the server of a shop becomes the first node of a cluster.\n" +
 			"--backup also works on a running server, whose node then restarts. --restore asks for the recovery key.\n" +
+			"After 'parterre recover' or 'parterre restore', it asks whether the former cluster shall end, and stops it.\n" +
 			"A failed check changes nothing, and an interrupted run can be repeated. It needs root, systemd and the package.",
 		Example: "  sudo parterre setup --address 10.0.0.1\n  sudo parterre setup ptj1_…",
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -101,6 +104,8 @@ func newSetup(std cli.Streams) *cobra.Command {
 	f.IntVar(&s.partitions, "partitions", 0, "number of Raft groups of a new cluster; it cannot change later (default 1)")
 	f.BoolVar(&s.regions, "regions", false, "give a new cluster the timeouts for nodes in several regions")
 	f.BoolVar(&s.httpPlain, "http-plain", false, "serve a new cluster's API without TLS; the nodes still use TLS between them")
+	f.BoolVar(&s.stopsFormer, stopFormerFlag, false,
+		"after a recovery or restore: stop the former cluster through the backup address, although it still archives")
 	s.backupFlags.define(f)
 	return cmd
 }
@@ -165,6 +170,12 @@ func (s *setupRun) run(ctx context.Context) error {
 		return s.runRestore(ctx)
 	}
 
+	if s.unfenced, err = node.ReadUnfenced(s.settings.Data()); err != nil {
+		return server.Unchanged(err)
+	}
+	if err := s.forgetReplaced(); err != nil {
+		return server.Unchanged(err)
+	}
 	if err := s.checkBackup(ctx); err != nil {
 		return server.Unchanged(err)
 	}
@@ -173,7 +184,10 @@ func (s *setupRun) run(ctx context.Context) error {
 		return server.Unchanged(err)
 	}
 
-	if err := runSteps(ctx, work, s.finishBackup); err != nil {
+	if err := s.fenceFormer(ctx); err != nil {
+		return err
+	}
+	if err := runSteps(ctx, work, s.checkFenced, s.finishBackup); err != nil {
 		return server.Unfinished(err)
 	}
 	return nil
@@ -194,7 +208,7 @@ func (s *setupRun) plan(ctx context.Context) (setupWork, error) {
 		return s.resume, errors.Join(s.checkDataUsable(), s.checkSameFlags(ctx))
 	case s.address.IsValid(): // a single server becomes a cluster
 		return s.grow, s.checkGrowing(ctx)
-	case s.hasBackupFlag(): // only the backup address changes
+	case s.hasBackupFlag(), s.unfenced != nil: // only the backup address changes, or a recovered node starts
 		return s.startNode, s.checkSameFlags(ctx)
 	}
 	return nil, fmt.Errorf("%s has a node's data already. To make a single server the first node of a cluster, add "+

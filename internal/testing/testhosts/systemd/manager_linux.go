@@ -67,7 +67,7 @@ func (m *Manager) find(name string) (*unit, error) {
 	if err != nil {
 		return nil, err
 	}
-	u := &unit{name: name}
+	u := &unit{name: name, startOther: m.start}
 	u.settings.Store(&s)
 	u.status.Store(&status{state: "inactive"})
 	m.units[name] = u

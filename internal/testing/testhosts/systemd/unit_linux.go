@@ -24,6 +24,8 @@ type unit struct {
 	settings atomic.Pointer[settings]
 	status   atomic.Pointer[status]
 
+	startOther func(name string) error // starts another unit
+
 	job    sync.Mutex // held while it is started or stopped
 	cancel func()     // ends the supervision
 	ended  chan struct{}
@@ -62,6 +64,7 @@ func (u *unit) start() error {
 	supervising.Go(func() {
 		defer close(ended)
 		u.status.Store(u.supervise(ctx, cmd))
+		u.reportFailure()
 	})
 	if s.last("Type") != "oneshot" {
 		return nil
@@ -71,6 +74,16 @@ func (u *unit) start() error {
 		return fmt.Errorf("job for %s failed: see journalctl -u %[1]s", u.name)
 	}
 	return nil
+}
+
+// reportFailure starts the units of OnFailure, if this unit has entered the state "failed".
+func (u *unit) reportFailure() {
+	if u.status.Load().state != "failed" {
+		return
+	}
+	for _, name := range u.settings.Load().words("OnFailure") {
+		supervising.Go(func() { _ = u.startOther(name) }) // that unit has a state of its own
+	}
 }
 
 func (u *unit) launch() (*exec.Cmd, error) {

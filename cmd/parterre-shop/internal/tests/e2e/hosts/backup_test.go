@@ -85,10 +85,11 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 		fresh.Run("systemctl start parterre-send parterre-shop-backup parterre-backup")
 		lost.Boot()
 		staysOff(lost)
-		// As for a server that could not ask the address when it started.
+		// As for a server that could not ask the address when it started: its node finds the mark, and ends the shop.
 		lost.Run(`rm /var/lib/parterre-send/replaced
 			printf '[Service]\nType=oneshot\nExecStart=/bin/false\n' >/etc/systemd/system/parterre-fence.service
-			systemctl daemon-reload; systemctl start parterre parterre-shop`)
+			systemctl daemon-reload; systemctl start parterre-shop parterre`)
+		lost.Await("systemctl is-failed parterre && ! systemctl is-active parterre-shop")
 		lost.Fails("systemctl start parterre-send")
 		staysOff(lost)
 	})
