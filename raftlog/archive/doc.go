@@ -30,6 +30,8 @@
 //   - With keys (Encrypted), segments and snapshots are encrypted with age and bound to their names, and no plain
 //     object is read. A node without keys ships nothing where its cluster, or an ancestor, has an encrypted archive.
 //     Names and cluster.json stay readable, and no key prevents deletion.
+//   - Credentials go only to the address's endpoint, or without one to Amazon. If the address or the environment
+//     suggests another store than Amazon's, no request is sent.
 //   - Objects with foreign names are skipped with a warning, and never deleted.
 //   - Old segments are deleted only if a snapshot covers them that is old enough and was read back intact.
 //

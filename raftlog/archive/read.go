@@ -175,7 +175,7 @@ func up(s Store) (parent Store, id string) {
 			return nil, ""
 		}
 		above := strings.TrimPrefix(path.Dir(s.prefix), ".")
-		return &bucket{client: s.client, name: s.name, prefix: above}, path.Base(s.prefix)
+		return &bucket{client: s.client, region: s.region, name: s.name, prefix: above}, path.Base(s.prefix)
 	}
 	return nil, ""
 }

@@ -3,12 +3,12 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"path"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/minio/minio-go/v7"
@@ -28,6 +28,7 @@ const (
 // bucket is a store in S3 or in a compatible service.
 type bucket struct {
 	client *minio.Client
+	region *regionChoice // nil unless the environment names a region, and the address names none
 	name   string
 	prefix string
 }
@@ -35,34 +36,64 @@ type bucket struct {
 // openS3 opens a bucket with credentials from the usual places: AWS_* and MINIO_* variables, ~/.aws/credentials, or the
 // machine's role. Credentials are never part of the address, which is logged and listed by ps.
 func openS3(u *url.URL) (Store, error) {
-	query := u.Query()
-	for key := range query {
-		if key != "endpoint" && key != "region" && key != "insecure" {
-			return nil, fmt.Errorf("archive: %q is not a parameter of s3://: use endpoint, region and insecure", key)
-		}
-	}
-	insecure, err := strconv.ParseBool(cmp.Or(query.Get("insecure"), "false"))
-	if err != nil {
-		return nil, fmt.Errorf("archive: insecure=%s is neither true nor false", query.Get("insecure"))
-	}
-	transport, err := minio.DefaultTransport(!insecure)
+	p, err := parseParameters(u.Query())
 	if err != nil {
 		return nil, fmt.Errorf("archive: %w", err)
 	}
+	client, err := newClient(p)
+	if err != nil {
+		return nil, fmt.Errorf("archive: %w", err)
+	}
+
+	settings := readAWSSettings()
+	if err := checkClear(u, p, settings); err != nil {
+		return unclearStore{fmt.Errorf("archive: %w", err)}, nil
+	}
+
+	b := &bucket{client: client, name: u.Host, prefix: strings.Trim(u.Path, "/")}
+	hasRegion := p.region != "" || s3utils.GetRegionFromURL(*client.EndpointURL()) != ""
+	p.region = settings.region().value
+	if hasRegion || p.region == "" {
+		return b, nil
+	}
+
+	candidate, err := newClient(p)
+	if err != nil {
+		return nil, fmt.Errorf("archive: %w", err)
+	}
+	b.region = &regionChoice{candidate: candidate}
+	return b, nil
+}
+
+// newClient creates a client. It follows no redirect, so only the endpoint sees the credentials.
+func newClient(p parameters) (*minio.Client, error) {
+	transport, err := minio.DefaultTransport(!p.insecure)
+	if err != nil {
+		return nil, err
+	}
 	transport.MaxIdleConnsPerHost = maxIdleConnections
-	client, err := minio.New(cmp.Or(query.Get("endpoint"), amazonS3), &minio.Options{
+
+	client, err := minio.New(cmp.Or(p.endpoint, amazonS3), &minio.Options{
 		Creds: credentials.NewChainCredentials([]credentials.Provider{
 			&credentials.EnvAWS{}, &credentials.EnvMinio{}, &credentials.FileAWSCredentials{}, &credentials.IAM{},
 		}),
-		Region: query.Get("region"), Secure: !insecure, Transport: transport,
+		Region: p.region, Secure: !p.insecure, BucketLookup: p.lookup, Transport: transport,
 	})
 	if err != nil {
-		return nil, fmt.Errorf("archive: %w", err)
+		return nil, fmt.Errorf("the address's endpoint is refused (%w): %s", err, bucketForm)
 	}
-	return &bucket{client: client, name: u.Host, prefix: strings.Trim(u.Path, "/")}, nil
+
+	if p.lookup == minio.BucketLookupDNS && s3utils.IsValidIP(client.EndpointURL().Hostname()) {
+		return nil, errors.New("force-path-style=false puts the bucket's name before the endpoint: name a host, and no " +
+			"IP address")
+	}
+	return client, nil
 }
 
 func (b *bucket) key(name string) string { return path.Join(b.prefix, name) }
+
+// dirKey returns the prefix of the keys in a directory.
+func (b *bucket) dirKey(dir string) string { return strings.TrimPrefix(b.key(dir)+"/", "/") }
 
 func (b *bucket) Put(ctx context.Context, name string, content io.Reader) error {
 	size := int64(-1)
@@ -72,13 +103,13 @@ func (b *bucket) Put(ctx context.Context, name string, content io.Reader) error 
 	// Buckets with Object Lock refuse objects without a checksum. For Google, minio-go sends an object of unknown length
 	// in one piece and cannot add a checksum.
 	withChecksum := size >= 0 || !s3utils.IsGoogleEndpoint(*b.client.EndpointURL())
-	_, err := b.client.PutObject(ctx, b.name, b.key(name), content, size,
+	_, err := b.connect(ctx).PutObject(ctx, b.name, b.key(name), content, size,
 		minio.PutObjectOptions{PartSize: partBytes, SendContentMd5: withChecksum})
 	return err
 }
 
 func (b *bucket) Get(ctx context.Context, name string) (io.ReadCloser, error) {
-	return startDownload(ctx, b.client, b.name, b.key(name))
+	return startDownload(ctx, b.connect(ctx), b.name, b.key(name))
 }
 
 func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) {
@@ -90,10 +121,7 @@ func (b *bucket) List(ctx context.Context, dir, after string) ([]string, error) 
 }
 
 func (b *bucket) list(ctx context.Context, dir, after string) ([]string, error) {
-	prefix := b.key(dir) + "/"
-	if prefix == "/" {
-		prefix = ""
-	}
+	prefix := b.dirKey(dir)
 	o := minio.ListObjectsOptions{Prefix: prefix}
 	if after != "" {
 		o.StartAfter = prefix + after
@@ -102,7 +130,7 @@ func (b *bucket) list(ctx context.Context, dir, after string) ([]string, error) 
 	command := commandOf(ctx)
 	command.beginStep()
 	var names []string
-	for object := range b.client.ListObjectsIter(ctx, b.name, o) {
+	for object := range b.connect(ctx).ListObjectsIter(ctx, b.name, o) {
 		if object.Err != nil {
 			return nil, object.Err
 		}
@@ -122,7 +150,7 @@ func (b *bucket) list(ctx context.Context, dir, after string) ([]string, error) 
 }
 
 func (b *bucket) Delete(ctx context.Context, name string) error {
-	err := b.client.RemoveObject(ctx, b.name, b.key(name), minio.RemoveObjectOptions{})
+	err := b.connect(ctx).RemoveObject(ctx, b.name, b.key(name), minio.RemoveObjectOptions{})
 	if isMissing(err) { // Google answers so
 		return nil
 	}

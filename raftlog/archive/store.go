@@ -48,8 +48,8 @@ func Try(ctx context.Context, s Store) error {
 // literal matches the signs that are a part of a name: #, and a % that begins no escape such as %20.
 var literal = regexp.MustCompile(`#|%(?:[[:xdigit:]]{2})?`)
 
-// Open opens file:///directory or s3://bucket/prefix?endpoint=host:port&region=…&insecure=true. It does not check that
-// the place exists.
+// Open opens file:///directory or s3://bucket/prefix?endpoint=host:port&region=…&insecure=true&force-path-style=false.
+// It does not check that the place exists. If the address may mean another store, each access fails: see CheckAddress.
 func Open(address string) (Store, error) {
 	u, err := url.Parse(literal.ReplaceAllStringFunc(address, func(sign string) string {
 		if len(sign) > 1 {
@@ -66,7 +66,7 @@ func Open(address string) (Store, error) {
 	case u.Scheme == "s3" && u.Host != "":
 		return openS3(u)
 	}
-	return nil, fmt.Errorf("archive: %q is neither file:///directory nor s3://bucket/prefix", address)
+	return nil, unknownScheme(u, address)
 }
 
 // directory is a store in a file system that all nodes share.
