@@ -19,7 +19,7 @@ import (
 // warnings returns likely mistakes that do not prevent a node from running.
 func (c *Config) warnings(f *pflag.FlagSet, certificates map[string]*certificates) []string {
 	return slices.Concat(unknownVariables(f, os.Environ()), c.obstacles(certificates),
-		expiryWarnings(certificates, time.Now()), c.exposedAuthority())
+		expiryWarnings(certificates, time.Now()), c.exposedAuthority(), c.unclearArchive())
 }
 
 // serviceLink matches the variables that Kubernetes sets in every container for each service. For a service called

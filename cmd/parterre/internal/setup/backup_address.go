@@ -45,8 +45,7 @@ func parseBackupAddress(text string) (backupAddress, error) {
 		return "", errors.New("write s3://bucket/path without credentials, or a directory as /mnt/backup")
 	}
 
-	_, err = archive.Open(text) // only to check the address
-	return backupAddress(text), err
+	return backupAddress(text), archive.CheckAddress(text)
 }
 
 // isSet reports whether the value names a place, and so is neither empty nor "none".

@@ -112,6 +112,7 @@ func sendCopy(ctx context.Context, out, warnings io.Writer) (*serverCopy, error)
 		return nil, address.explain(err)
 	}
 	fmt.Fprintf(out, "Sent and checked the copy %s.\n", name)
+	reportVersions(ctx, warnings, place)
 
 	recordErr := recordCopy(ctx, settings, name.At)
 	pruneErr := pruneCopies(ctx, place, name, content)

@@ -139,9 +139,11 @@ func (c *restoreConfig) run(ctx context.Context, std cli.Streams, untilMillis in
 	}
 
 	var later laterOrders
-	all, err := remains.Rebuild(cluster.RebuildOptions{
-		UntilMillis: untilMillis, Only: c.partitions, OnLater: later.collect, OnProgress: progressPrinter(std.Err),
-	})
+	options := cluster.RebuildOptions{UntilMillis: untilMillis, Only: c.partitions, OnLater: later.collect}
+	if !c.fromArchive() { // an archive reports the progress itself
+		options.OnProgress = progressPrinter(std.Err)
+	}
+	all, err := remains.Rebuild(options)
 	if err != nil {
 		err = withRestoreAdvice(err, c.from)
 		return withKeyAdvice(err)

@@ -144,7 +144,7 @@ func (r *restoreRun) rebuild(ctx context.Context, id string) error {
 		return err
 	}
 
-	states, err := r.remains.Rebuild(cluster.RebuildOptions{OnProgress: progressPrinter(r.out)})
+	states, err := r.remains.Rebuild(cluster.RebuildOptions{}) // the archive reports the progress
 	if err != nil {
 		return withRestoreAdvice(err, address)
 	}

@@ -1,0 +1,22 @@
+package node
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+)
+
+// Release 1.0.0 started with this variable, and ignored it.
+func TestAnUnclearArchiveIsAWarningAndStopsNoStart(t *testing.T) {
+	t.Setenv("AWS_ENDPOINT_URL", "https://store.example")
+	c := &Config{Archive: "s3://backups/tickets"}
+
+	if _, err := c.archiveOptions(nil); err != nil {
+		t.Error(err)
+	}
+	warnings := strings.Join(c.warnings(&pflag.FlagSet{}, nil), "\n")
+	if !strings.Contains(warnings, "archives nothing: archive: AWS_ENDPOINT_URL names another store") {
+		t.Errorf("the warnings are %q", warnings)
+	}
+}
