@@ -47,6 +47,12 @@ func TestALostClusterComesBackFromItsAddress(t *testing.T) {
 		hasPrinted(t, n1.Run("parterre setup "+testhosts.Token(out)), "A token is for another host")
 		repeatsQuietly(t, n1, "parterre setup --address 10.0.0.1 --backup '"+bucket.Address("first")+"'")
 
+		hasPrinted(t, out, "The bucket has no versioning")
+		bucket.KeepVersions()
+		hasPrinted(t, n1.Run("parterre backup send"), "Warning: the bucket has versioning", "stay for ever")
+		bucket.ExpireVersions(7)
+		hasPrinted(t, n1.Run("parterre backup send"), "expires deleted backups after 7 days")
+
 		// The recovery key is replaced as the manual says.
 		address := " '" + bucket.Address("second") + "'"
 		const forget = "rm /etc/parterre/recovery.*; "

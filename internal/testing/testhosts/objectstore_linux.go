@@ -5,6 +5,7 @@ import (
 
 	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/credentials"
+	"github.com/minio/minio-go/v7/pkg/lifecycle"
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/internal/testing/poll"
@@ -62,6 +63,19 @@ func (s *ObjectStore) Start() {
 
 // Stop kills the store.
 func (s *ObjectStore) Stop() { s.server.Kill() }
+
+// KeepVersions switches the bucket's versioning on.
+func (s *ObjectStore) KeepVersions() {
+	check(s.lab.t, s.client.EnableVersioning(s.lab.t.Context(), bucket))
+}
+
+// ExpireVersions gives the bucket a rule that deletes noncurrent versions after so many days.
+func (s *ObjectStore) ExpireVersions(days lifecycle.ExpirationDays) {
+	rule := lifecycle.Rule{ID: "versions", Status: "Enabled"}
+	rule.NoncurrentVersionExpiration.NoncurrentDays = days
+	rules := &lifecycle.Configuration{Rules: []lifecycle.Rule{rule}}
+	check(s.lab.t, s.client.SetBucketLifecycle(s.lab.t.Context(), bucket, rules))
+}
 
 // List returns the whole names of the objects that begin with a prefix, such as "tickets/server/".
 func (s *ObjectStore) List(prefix string) (names []string) {
