@@ -74,7 +74,17 @@ func (a backupAddress) canonical() string {
 	if err != nil {
 		return string(a)
 	}
-	return u.Host + "/" + strings.Trim(u.Path, "/") + "?" + strings.ToLower(u.Query().Get("endpoint"))
+	return u.Host + "/" + strings.Trim(u.Path, "/") + "?" + canonicalEndpoint(u.Query().Get("endpoint"))
+}
+
+// canonicalEndpoint returns an endpoint's host and port, or "" for Amazon.
+func canonicalEndpoint(endpoint string) string {
+	host := strings.TrimSuffix(strings.ToLower(endpoint), "/")
+	host = host[strings.LastIndexAny(host, "/@")+1:] // drops a scheme and credentials
+	if host == "s3.amazonaws.com" {
+		return ""
+	}
+	return host
 }
 
 // forCluster returns the address of one cluster's archive.

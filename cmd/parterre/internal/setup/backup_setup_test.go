@@ -54,6 +54,8 @@ func TestABackupAddressHasSeveralSpellings(t *testing.T) {
 		{"file:///mnt/our nas/", "file:///mnt/our%20nas"}:        true,
 		{"s3://b/t/?region=r&endpoint=e", "s3://b/t?endpoint=e"}: true,
 		{"s3://b/t?endpoint=e", "s3://b/t?endpoint=f"}:           false,
+		{"s3://b/t", "s3://b/t?endpoint=s3.amazonaws.com"}:       true,
+		{"s3://b?endpoint=e:9", "s3://b?endpoint=http://e:9/"}:   true,
 		{"s3://b/t", "s3://b/u"}:                                 false,
 		{"file:///mnt/nas", ""}:                                  false,
 	} {
