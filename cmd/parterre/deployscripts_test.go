@@ -57,3 +57,33 @@ func TestEveryInstallationButNoUpgradeEnablesTheBackup(t *testing.T) {
 		}
 	}
 }
+
+// dpkg deletes the settings at a purge, and rpm renames them. An earlier release has saved no copy.
+func TestAnInstallationSaysThatARemovalHasTakenTheSettings(t *testing.T) {
+	const own, reinstall = "echo 'archive: s3://own' >>parterre.yaml; ", "cp $packaged parterre.yaml"
+	const remove = "script preremove.sh remove; "
+	for story, want := range map[string]string{
+		"true":                      "To found a cluster",
+		remove + reinstall:          "To found a cluster",
+		own + "touch authority.pem": "To start this host's node again",
+		own + remove + "touch shop.yaml; script postinstall.sh configure; test ! -e *.saved": "shop again",
+		own + remove + reinstall: "parterre.yaml.saved /",
+		own + remove + reinstall + "; " + remove + "grep own *.saved": "parterre.yaml.saved /",
+		"touch parterre.yaml.rpmsave shop.yaml":                       "parterre.yaml.rpmsave /",
+		"touch authority.pem":                                         "hourly copy",
+	} {
+		const host = `scripts=$PWD packaged=$DPKG_ROOT/usr/share/parterre/parterre.yaml
+			cd $DPKG_ROOT; mkdir -p tools etc/parterre
+			ln -s /bin/true tools/systemctl; ln -s /bin/true tools/systemd-sysusers
+			script() { PATH=$DPKG_ROOT/tools:$PATH sh $scripts/$1 $2; }
+			install -D $scripts/../systemd/parterre.yaml $packaged; cd etc/parterre; cp $packaged .
+			`
+		scripts := exec.CommandContext(t.Context(), "sh", "-ec", host+story+"; script postinstall.sh configure")
+		scripts.Dir = "../../deploy/packages"
+		scripts.Env = []string{"DPKG_ROOT=" + t.TempDir(), "PATH=/usr/bin:/bin"}
+		said, err := scripts.CombinedOutput()
+		if err != nil || !strings.Contains(string(said), want) {
+			t.Errorf("%s: %v: %s", story, err, said)
+		}
+	}
+}

@@ -30,6 +30,9 @@ contents:
   - {src: deploy/systemd/sysusers.conf, dst: /usr/lib/sysusers.d/parterre.conf}
   # Both setups edit this file. So any change to it, even of a comment, makes dpkg ask each operator at the next upgrade.
   - {src: deploy/systemd/parterre.yaml, dst: /etc/parterre/parterre.yaml, type: config|noreplace}
+  # The scripts compare the settings with this copy.
+  - {src: deploy/systemd/parterre.yaml, dst: /usr/share/parterre/parterre.yaml}
+  - {src: deploy/packages/needrestart.conf, dst: /etc/needrestart/conf.d/parterre.conf, type: config|noreplace}
   - {src: deploy/prometheus/alerts.yml, dst: /usr/share/parterre/prometheus/}
   - {src: deploy/grafana/parterre.json, dst: /usr/share/parterre/grafana/}
   - {src: deploy/grafana/on-sale.json, dst: /usr/share/parterre/grafana/}

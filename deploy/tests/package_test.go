@@ -45,3 +45,23 @@ func TestANodeBootsAndSellsWhileItsBucketIsDown(t *testing.T) {
 		sellsOverTLS(h, key, 1)
 	})
 }
+
+func TestANodeWaitsForTheSettingsThatAPurgeHasTaken(t *testing.T) {
+	testhosts.Run(t, func(lab *testhosts.Lab) {
+		const lost, settings = "settings are lost", "/etc/parterre/parterre.yaml"
+		h := lab.Host(1)
+		h.Run(`perl -e 'do "/etc/needrestart/conf.d/parterre.conf"; ($unit, $restarts) = %{$nrconf{override_rc}};
+			exit !(defined $restarts && !$restarts && "parterre-shop.service" =~ $unit)'`)
+		key := testhosts.Key(h.Run("echo 'drain-delay: 0s' >>" + settings + "; parterre setup"))
+		hasPrinted(t, h.Run("dpkg --purge parterre; dpkg --install /media/parterre.deb"), "mv "+settings+".saved")
+		h.Run("systemctl start parterre")
+		h.Await("systemctl is-failed parterre; journalctl -u parterre | grep '" + lost + "'")
+		refuses(t, h, "--address 10.0.0.1", lost, settings+".saved")
+
+		// A cluster that was founded by hand, and purged under 1.0.0, has only its data.
+		h.Run("cd /etc/parterre; mv authority.pem parterre.yaml.saved /root")
+		h.Fails("parterre config check", lost, "n1 at 10.0.0.1:7080")
+		h.Run("mv authority.pem parterre.yaml.saved /etc/parterre\n" + commandsOf(t, "remove")[0])
+		sellsOverTLS(h, key, 1)
+	})
+}

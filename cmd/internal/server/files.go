@@ -22,6 +22,8 @@ const (
 	Authority = "/etc/parterre/authority.pem"
 	// TrustedAuthority has that certificate without the key, for clients.
 	TrustedAuthority = "/etc/parterre/ca.crt"
+	// UnfinishedSetup names the task of `parterre setup`, from the task's first change until its last.
+	UnfinishedSetup = "/etc/parterre/node-setup-is-unfinished"
 
 	NodeData = "/var/lib/parterre"
 	ShopData = "/var/lib/parterre-shop"

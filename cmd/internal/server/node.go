@@ -56,6 +56,10 @@ func (s Settings) NewKey(ctx context.Context, name string, key client.KeySetting
 
 // CheckPorts returns an error for each address at which the node could not listen.
 func (s Settings) CheckPorts() (wrong error) {
+	if err := s.CheckAddresses(); err != nil {
+		return err
+	}
+
 	for _, name := range []string{"http", "peer", "admin"} {
 		if s[name] == "" {
 			continue

@@ -3,6 +3,7 @@ package node
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"strings"
@@ -82,7 +83,7 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 			fmt.Fprintln(std.Err, "parterre: warning:", warning)
 		}
 
-		if err := c.Validate(); err != nil {
+		if err := errors.Join(c.CheckNotLost(file), c.Validate(), c.checkOwnAddresses(file)); err != nil {
 			return err
 		}
 		return c.tryArchive()

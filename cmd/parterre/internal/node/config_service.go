@@ -21,12 +21,7 @@ const serviceData = "/var/lib/parterre"
 // AsService calls check with the rights of the service's user, if root checks a settings file of the service.
 // Otherwise it calls check with the caller's rights.
 func (c *Config) AsService(file string, check func() error) error {
-	path, err := filepath.Abs(file)
-	if err != nil {
-		return check()
-	}
-	isServiceFile := file != "" && filepath.Dir(path) == filepath.Dir(ServiceConfig)
-	if !isServiceFile || os.Geteuid() != 0 {
+	if !isServiceFile(file) || os.Geteuid() != 0 {
 		return check()
 	}
 	user, err := osuser.Find(server.NodeUser)
@@ -43,7 +38,7 @@ func (c *Config) AsService(file string, check func() error) error {
 	}
 
 	err = user.Do(func() error {
-		_, readErr := os.ReadFile(path) // root has read the settings, but the service must be able to read them too
+		_, readErr := os.ReadFile(file) // root has read the settings, but the service must be able to read them too
 		checkErr := check()
 		return errors.Join(readErr, checkErr)
 	})
@@ -52,6 +47,15 @@ func (c *Config) AsService(file string, check func() error) error {
 			"For a directory that it writes: chown %[2]s DIRECTORY", err, server.NodeUser)
 	}
 	return err
+}
+
+// isServiceFile reports whether a file of settings is in the directory of the installed service's.
+func isServiceFile(file string) bool {
+	path, err := filepath.Abs(file)
+	if err != nil {
+		return false
+	}
+	return file != "" && filepath.Dir(path) == filepath.Dir(ServiceConfig)
 }
 
 // checkWritable calls checkWritableDir, except within the directory that systemd will give to the service.

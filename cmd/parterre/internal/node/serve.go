@@ -73,6 +73,9 @@ func (c *Config) prepare(flags *pflag.FlagSet, file string, logOutput io.Writer)
 	if err := c.resolve(flags, file, os.LookupEnv); err != nil {
 		return nil, err
 	}
+	if err := c.CheckNotLost(c.settingsFile); err != nil {
+		return nil, err
+	}
 	if err := c.Validate(); err != nil {
 		return nil, err
 	}

@@ -31,7 +31,8 @@ const setUpByHand = `follow "Found a cluster by hand" on the manual's page "Inst
 // readHost reads the node's settings and user, and the task that an earlier run has left.
 func (s *setupRun) readHost() (err error) {
 	// The node's own parser comes first: it refuses a file with which the node could not start.
-	if _, err := readServiceSettings(); err != nil {
+	service, err := readServiceSettings()
+	if err != nil {
 		return err
 	}
 
@@ -40,6 +41,13 @@ func (s *setupRun) readHost() (err error) {
 	}
 	if s.user, err = osuser.Find(server.NodeUser); err != nil {
 		return err
+	}
+
+	// A host without a node's data or authority may begin anew, and a restore brings settings with it.
+	if s.restoreFrom == "" && (s.hasData() || server.Exists(server.Authority)) {
+		if err := service.CheckNotLost(server.NodeSettings); err != nil {
+			return fmt.Errorf("%w\n%s", err, s.startOverAdvice())
+		}
 	}
 
 	task, err := os.ReadFile(pendingTaskFile)
