@@ -4,6 +4,7 @@ package tests
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/internal/testing/testhosts"
@@ -12,18 +13,22 @@ import (
 func TestTokensAndPreferencesWaitForAnOlderMember(t *testing.T) {
 	testhosts.Run(t, func(lab *testhosts.Lab) {
 		const ready = "curl -fs 127.0.0.1:9080/readyz"
-		const useAuthority = `cd /etc/parterre
-			cat /mnt/ca.crt /mnt/ca.key | install -m 640 -g parterre /dev/stdin authority.pem
-			sed -Ei '/^(http|peer)-/d' parterre.yaml
-			echo authority: $PWD/authority.pem >>parterre.yaml
-			systemctl restart parterre`
+		guide := commandsOf(t, "upgrade")
+		useAuthority := "cd /mnt\n" + guide[0] + " &&\n" + guide[1]
 		n1, n2, n3, other := lab.Host(1), lab.Host(2), lab.Host(3), lab.Host(4)
 		lab.ConfigureByHand(n1, n2, n3)
-		n3.Run("cp /media/0.4.0/parterre /usr/bin; systemctl start parterre")
+		n3.Run("cp /media/0.4.0/parterre /usr/bin")
 		other.Run("cp /media/0.4.0/parterre /usr/bin; systemctl start parterre")
+		joinAtOnce(t, "echo 'drain-delay: 0s' >>/etc/parterre/parterre.yaml; systemctl start parterre", n1, n2, n3)
+		n3.Await(ready)
+		for _, arguments := range []string{"", "--address 10.0.0.1", "--http-names nodes.test"} {
+			refusal := refuses(t, n1, arguments, "From a hand-made cluster to setup")
+			if strings.Contains(refusal, "remove that line") {
+				t.Errorf("the refusal has further advice:\n%s", refusal)
+			}
+		}
 		n1.Run(useAuthority)
 		n2.Run(useAuthority)
-		n3.Await(ready)
 		for _, command := range []string{"token", "prefer n1"} {
 			t.Log(n1.Await("if parterre member " + command + " 2>refusal; then exit 1; fi; cat refusal; grep -q 'level.*n3' refusal"))
 		}
@@ -31,6 +36,7 @@ func TestTokensAndPreferencesWaitForAnOlderMember(t *testing.T) {
 		n3.Run("dpkg --install /media/parterre.deb\n" + useAuthority)
 		n1.Await("parterre member raise-level")
 		n1.Await("parterre member prefer n1")
+		n1.Await("[ $(parterre status | grep -c renews) = 3 ]")
 		token := testhosts.Token(n1.Await("parterre member token"))
 
 		other.Await(ready)

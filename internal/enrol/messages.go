@@ -57,6 +57,8 @@ type Shared struct {
 	EncryptionKeys string `json:"encryption_keys,omitempty"`
 	// Files has the content of files that belong beside the authority's file, by name.
 	Files map[string]string `json:"files,omitempty"`
+	// HTTPNames is the setting http-names. It is not among Settings, since a new host adds its own names to it.
+	HTTPNames string `json:"http_names,omitempty"`
 }
 
 // Peers returns the peer addresses of the other members, without gateways, which come and go.

@@ -46,7 +46,8 @@ func (c *Config) addOwnCertificates(ports map[string]*certificates) error {
 		}
 		signer := &certificateSigner{node: node, hosts: c.ownHosts()}
 		if port == "http" { // at the peer port, a further name could stand for another node
-			signer.hosts = append(signer.hosts, c.httpNames()...)
+			names, _ := ReadHTTPNames(c.HTTPNames) // Validate reports the error
+			signer.hosts = append(signer.hosts, names...)
 		}
 		ports[port] = &certificates{portName: port, files: []string{c.Authority}, signer: signer}
 		if _, err := ports[port].renew(time.Now()); err != nil {

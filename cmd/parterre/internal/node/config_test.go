@@ -153,7 +153,7 @@ var nonsense = map[string][]string{
 	"http-cert":   {"none.pem", "none.pem --http-key=some.txt", "some.txt --http-key=some.txt"},
 	"http-key":    {"none.pem", "none.pem --http-cert=some.txt"},
 	"http-plain":  {"maybe", "true --http-cert=some.txt --http-key=some.txt"},
-	"http-names":  {"tickets.example:443", "https://tickets.example", "a..b", "a;b", "tickets.example --http-plain"},
+	"http-names":  {"tickets.example:443", "https://tickets.example", "a..b", "a;b", "10.0.0.256", "0.0.0.0", "tickets.example --http-plain"},
 	"authority":   {"none.pem", "some.txt"},
 	"admin-cert":  {"none.pem", "some.txt --admin-key=some.txt"},
 	"admin-key":   {"none.pem", "none.pem --admin-cert=some.txt"},

@@ -18,7 +18,7 @@
 //	settings       config*.go; reach.go warns if others may not reach the node
 //	ports          listeners.go binds them, and front.go serves them; admin.go also opens the owner's socket;
 //	               files.go divides the limit of open files
-//	TLS            certificates*.go; authority.go signs the node's certificates with the cluster's own authority
+//	TLS            certificates*.go; authority*.go signs the node's certificates with the cluster's own authority
 //	new hosts      enrolment.go gives settings and keys to a host with a token
 //	the fence      replaced.go stops a node whose cluster is replaced; unfenced.go keeps a new cluster waiting for that
 //	encryption     encryption_keys.go, archive_key.go

@@ -51,7 +51,7 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 
 // shared returns the settings together with the secrets that they need.
 func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
-	s := enrol.Shared{Settings: settings, Files: map[string]string{}}
+	s := enrol.Shared{Settings: settings, Files: map[string]string{}, HTTPNames: c.HTTPNames}
 	if strings.HasPrefix(c.Archive, "s3:") {
 		s.Environment = bucketVariables(os.Environ())
 	}

@@ -139,6 +139,10 @@ func (s *setupRun) checkEmpty() error {
 
 // handMadeError returns the error for a setting that the operator has set, and that a setup cannot keep.
 func handMadeError(name string) error {
+	if name == "http" {
+		return fmt.Errorf("%s has its own value for http: remove that line, and give its address to --http-address",
+			server.NodeSettings)
+	}
 	return fmt.Errorf("%s has its own value for %s: remove that line, or %s", server.NodeSettings, name, setUpByHand)
 }
 
@@ -210,6 +214,10 @@ func (s *setupRun) checkPorts(ctx context.Context) error {
 			if wanted[name] == value { // the node has that port itself
 				delete(wanted, name)
 			}
+		}
+		if listensEverywhere(wanted["http"]) { // a trial at all addresses would meet the node itself
+			delete(wanted, "http")
+			return errors.Join(wanted.CheckPorts(), s.checkAPIPortIsFree())
 		}
 	}
 	return wanted.CheckPorts()

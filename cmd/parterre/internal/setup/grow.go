@@ -202,8 +202,7 @@ func (s *setupRun) updateShop(ctx context.Context, members membership) error {
 func (s *setupRun) endpointsOf(members membership) (endpoints []string) {
 	_, port, _ := net.SplitHostPort(s.settings["http"])
 	for _, m := range members.voters {
-		host, _, _ := net.SplitHostPort(m.Peer)
-		endpoints = append(endpoints, s.apiURL(cmp.Or(m.HTTP, net.JoinHostPort(host, port))))
+		endpoints = append(endpoints, s.apiURL(reachableAddress(cmp.Or(m.HTTP, ":"+port), m.Peer)))
 	}
 	return endpoints
 }

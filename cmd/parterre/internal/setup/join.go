@@ -52,6 +52,9 @@ func (s *setupRun) planJoining(ctx context.Context) (setupWork, error) {
 		return nil, err
 	}
 
+	if err := s.inheritHTTPNames(answer.Shared); err != nil {
+		return nil, err
+	}
 	if err := s.checkPorts(ctx); err != nil {
 		return nil, err
 	}

@@ -48,6 +48,10 @@ func (r *restoreRun) planShopRestore(ctx context.Context) (setupWork, error) {
 			"`parterre member token` on a node of the shop's cluster")
 	}
 
+	if err := r.checkAPIFlags(r.settings, r.copy.content.HasShop); err != nil {
+		return nil, err
+	}
+
 	if err := r.confirmFormerIsOff(ctx, "The cluster has all sales"); err != nil {
 		return nil, err
 	}
@@ -222,9 +226,14 @@ func (r *restoreRun) checkNodeFits(context.Context) error {
 		if err := r.chooseAddress(); err != nil {
 			return err
 		}
-	} else if r.address.IsValid() {
-		return node.FlagError("address", "this server keeps the addresses of its settings: leave the flag out")
+	} else if r.address.IsValid() || r.hasAPIFlags() {
+		return errors.New("this server keeps the addresses of its settings: leave --address, --http-address and " +
+			"--http-names out")
 	}
+	if err := r.checkAPIFlags(former, r.copy.content.HasShop); err != nil {
+		return err
+	}
+	r.warnOfLostAPIAddress(former)
 
 	if hasNodeData(former.Data()) && !r.isRepeated {
 		return fmt.Errorf("%s has a node's data: move it away", former.Data())

@@ -111,10 +111,10 @@ func (r *restoreRun) pointShopAtNode() error {
 	if err != nil {
 		return err
 	}
-	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+r.formerSettings()["http"]) {
+	if !r.isFromSetup() || !strings.Contains(shop["endpoints"], "//"+apiAddress(r.formerSettings())) {
 		return nil
 	}
-	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(r.settings["http"])})
+	return server.Set(server.ShopSettings, server.Settings{"endpoints": r.apiURL(apiAddress(r.settings))})
 }
 
 // startShop makes database and cluster agree, and starts the shop.

@@ -106,7 +106,7 @@ func (r *restoreRun) movedSettings() server.Settings {
 		return server.Settings{}
 	}
 
-	changes := settingsAtAddress(r.address, r.copy.name.Node, former)
+	changes := r.settingsAtAddress(r.copy.name.Node, former)
 	changes["trusted-proxies"] = r.movedProxies(former)
 	// An admin listener on the former host's own address moves too. Any other, such as one on 127.0.0.1, stays.
 	if host, port, _ := net.SplitHostPort(former["admin"]); host == peerHost(former) {

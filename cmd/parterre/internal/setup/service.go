@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"net"
-	"net/netip"
 
 	"github.com/parterre/parterre/actors/typed"
 	"github.com/parterre/parterre/cluster"
@@ -40,25 +39,22 @@ func (s *setupRun) flagSettings() server.Settings {
 // ownSettings returns the settings of a node at this host's address, with those that the flags ask for.
 func (s *setupRun) ownSettings(name string) server.Settings {
 	own := s.flagSettings()
-	maps.Copy(own, settingsAtAddress(s.address, name, s.settings))
+	maps.Copy(own, s.settingsAtAddress(name, s.settings))
 	return own
 }
 
-// settingsAtAddress returns the settings that put a node at an address. The node keeps the ports and the data directory
-// of its present settings. `join` gets its own address, since a node with `join` founds no second cluster if its disk
-// is emptied.
-func settingsAtAddress(address netip.Addr, name string, present server.Settings) server.Settings {
-	moved := func(hostPort string) string {
-		_, port, _ := net.SplitHostPort(hostPort)
-		return net.JoinHostPort(address.String(), port)
-	}
-	defaults := node.DefaultConfig()
-	http := moved(cmp.Or(present["http"], defaults.HTTP))
-	peer := moved(cmp.Or(present["peer"], defaults.Peer))
+// settingsAtAddress returns the settings that put a node at this host's address. The node keeps the ports and the data
+// directory of its present settings. `join` gets its own address, since a node with `join` founds no second cluster if
+// its disk is emptied.
+func (s *setupRun) settingsAtAddress(name string, present server.Settings) server.Settings {
+	_, port, _ := net.SplitHostPort(cmp.Or(present["peer"], node.DefaultConfig().Peer))
+	peer := net.JoinHostPort(s.address.String(), port)
 
-	return server.Settings{
-		"node": name, "data": present.Data(), "authority": server.Authority, "http": http, "peer": peer, "join": peer,
+	own := server.Settings{
+		"node": name, "data": present.Data(), "authority": server.Authority, "peer": peer, "join": peer,
 	}
+	maps.Copy(own, s.apiSettings(present))
+	return own
 }
 
 // archiveAddress returns the backup address in the node's settings.
@@ -228,8 +224,8 @@ func (s *setupRun) checkReady(ctx context.Context) error {
 // printAddress tells where clients find the node.
 func (s *setupRun) printAddress() {
 	trust := " Clients trust " + server.TrustedAuthority + "."
-	if servesPlainHTTP(s.settings) || s.settings["http-cert"] != "" {
+	if !signsForAPI(s.settings) {
 		trust = ""
 	}
-	fmt.Fprintf(s.out, "%s runs at %s.%s\n", s.settings["node"], s.apiURL(s.settings["http"]), trust)
+	fmt.Fprintf(s.out, "%s runs at %s.%s\n", s.settings["node"], s.apiURL(apiAddress(s.settings)), trust)
 }

@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"net/netip"
 	"os"
@@ -36,6 +35,7 @@ type setupRun struct {
 	regions, httpPlain bool
 	stopsFormer        bool // --stop-former
 	backupFlags
+	apiFlags
 
 	settings    server.Settings // the node's file as it is now
 	user        osuser.User     // the user of the node's service
@@ -60,7 +60,7 @@ const (
 	taskRestartShop setupTask = "restart the shop"
 
 	// pendingTaskFile is the file that names a setupTask, from the task's first change until its last.
-	pendingTaskFile = "/etc/parterre/node-setup-is-unfinished"
+	pendingTaskFile = server.UnfinishedSetup
 )
 
 func newSetup(std cli.Streams) *cobra.Command {
@@ -72,14 +72,16 @@ func newSetup(std cli.Streams) *cobra.Command {
 		Long: "Make this host a node, with TLS, and start its service. Without a token it founds a cluster, and prints the\n" +
 			"first key and a token. With a token it joins that cluster; the token - is read from standard input. New nodes\n" +
 			"vote once they make three or five. With --address, the server of a shop becomes the first node of a cluster.\n" +
-			"--backup also works on a running server, whose node then restarts. --restore asks for the recovery key.\n" +
+			"--backup, --http-names and --http-address also work on a running host, whose node then restarts.\n" +
+			"--restore asks for the recovery key.\n" +
 			"After 'parterre recover' or 'parterre restore', it asks whether the former cluster shall end, and stops it.\n" +
 			"A failed check changes nothing, and an interrupted run can be repeated. It needs root, systemd and the package.",
 		Example: "  sudo parterre setup --address 10.0.0.1\n  sudo parterre setup ptj1_…",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			hasToken := len(args) > 0
 			s.in = bufio.NewReader(cmd.InOrStdin())
-			if err := errors.Join(s.readAddress(address), s.checkFlags(hasToken)); err != nil {
+			err := errors.Join(s.readAddress(address), s.apiFlags.read(cmd.Flags()), s.checkFlags(hasToken))
+			if err != nil {
 				return err
 			}
 			if err := s.backupFlags.read(cmd.Flags(), hasToken); err != nil {
@@ -106,6 +108,7 @@ func newSetup(std cli.Streams) *cobra.Command {
 	f.BoolVar(&s.httpPlain, "http-plain", false, "serve a new cluster's API without TLS; the nodes still use TLS between them")
 	f.BoolVar(&s.stopsFormer, stopFormerFlag, false,
 		"after a recovery or restore: stop the former cluster through the backup address, although it still archives")
+	s.apiFlags.define(f)
 	s.backupFlags.define(f)
 	return cmd
 }
@@ -116,8 +119,7 @@ func (s *setupRun) readAddress(text string) error {
 	}
 	address, err := netip.ParseAddr(text)
 	if err != nil || !address.IsGlobalUnicast() {
-		return node.FlagError("address",
-			"%q is no IP address that other hosts can reach: give one such as 10.0.0.1, without a port", text)
+		return notAnAddressError("address", text)
 	}
 	s.address = address.Unmap()
 	return nil
@@ -167,7 +169,7 @@ func (s *setupRun) run(ctx context.Context) error {
 	defer s.api.Close()
 
 	if s.restoreFrom != "" {
-		return s.runRestore(ctx)
+		return runSteps(ctx, s.runRestore, s.confirmAPI)
 	}
 
 	if s.unfenced, err = node.ReadUnfenced(s.settings.Data()); err != nil {
@@ -176,7 +178,7 @@ func (s *setupRun) run(ctx context.Context) error {
 	if err := s.forgetReplaced(); err != nil {
 		return server.Unchanged(err)
 	}
-	if err := s.checkBackup(ctx); err != nil {
+	if err := runSteps(ctx, s.checkPresentNode, s.checkBackup); err != nil {
 		return server.Unchanged(err)
 	}
 	work, err := s.plan(ctx)
@@ -187,7 +189,7 @@ func (s *setupRun) run(ctx context.Context) error {
 	if err := s.fenceFormer(ctx); err != nil {
 		return err
 	}
-	if err := runSteps(ctx, work, s.checkFenced, s.finishBackup); err != nil {
+	if err := runSteps(ctx, s.changeAPI, work, s.checkFenced, s.confirmAPI, s.finishBackup); err != nil {
 		return server.Unfinished(err)
 	}
 	return nil
@@ -206,13 +208,14 @@ func (s *setupRun) plan(ctx context.Context) (setupWork, error) {
 		return s.grow, s.checkGrowingAgain(ctx)
 	case s.isFromSetup(): // the host is a member already
 		return s.resume, errors.Join(s.checkDataUsable(), s.checkSameFlags(ctx))
-	case s.address.IsValid(): // a single server becomes a cluster
+	case s.address.IsValid() && !s.isFoundedByHand(): // a single server becomes a cluster
 		return s.grow, s.checkGrowing(ctx)
+	case s.address.IsValid(), s.hasAPIFlags():
+		return nil, s.refuseOtherNode()
 	case s.hasBackupFlag(), s.unfenced != nil: // only the backup address changes, or a recovered node starts
 		return s.startNode, s.checkSameFlags(ctx)
 	}
-	return nil, fmt.Errorf("%s has a node's data already. To make a single server the first node of a cluster, add "+
-		"--address with this host's address", s.settings.Data())
+	return nil, s.refuseOtherNode()
 }
 
 // beginTask stores the task that this run begins.
