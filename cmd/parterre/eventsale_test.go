@@ -65,7 +65,7 @@ func TestASaleIsListedShownAndLinkedOnTheCommandLine(t *testing.T) {
 		{"room show tour:zurich", cli.ExitOK, `notice \(de\) +Bald\.`},
 		{"event desk tour:* --steer", cli.ExitOK, `^` + node + `/desk/tour:\*#ptd_\S+\n.*and steer`},
 		{"event desk gala --data " + p.Nodes[0].Dir, cli.ExitOK, `^` + node + `/desk/gala#ptd_`},
-		{"event desk gala --url https://t.example/core/", cli.ExitOK, `^https://t.example/core/desk/gala#ptd_`},
+		{"event desk gala --url https://t.example/core/", cli.ExitOK, `^https://t.example/core/desk/gala#ptd_.*http-cert`},
 		{"event desk gala --url t.example", cli.ExitUsage, `--url`},
 		{"event desk gala --for 25h", cli.ExitUsage, `24h`},
 		{"event desk tuor:*", cli.ExitFailure, `no events`},

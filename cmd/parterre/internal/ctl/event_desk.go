@@ -25,11 +25,17 @@ type deskConfig struct {
 	remarks io.Writer // standard error, so that standard output has only the link
 }
 
+// browserAdvice says what the desk needs of a node with TLS.
+const browserAdvice = "The browser must trust the certificate at the link's address: use a load balancer, or the nodes' " +
+	"setting http-cert.\nWith a node's own certificate, as after `parterre setup`, it warns, and the desk stops " +
+	"within a day, or at a restart."
+
 // newEventDesk creates `parterre event desk`. The desk is a page of the nodes on which staff watch and steer a sale.
 // Its link carries a token, so its users need no API key.
 func newEventDesk(std cli.Streams) *cobra.Command {
 	c := &deskConfig{remarks: std.Err}
 	cmd := c.command(std, "desk "+eventOrGroup, "Print a link to the on-sale desk", cobra.ExactArgs(1), c.printLink)
+	cmd.Long = "Print a link to the on-sale desk, a page on which staff watch and steer a sale.\n" + browserAdvice
 	cmd.Example = "  parterre event desk 'tour:*' --steer --for 4h"
 
 	f := cmd.Flags()
@@ -130,7 +136,7 @@ func (c *deskConfig) addressForBrowsers(ctx context.Context, api *client.Client,
 	return "", cli.Fail(cli.ExitUsage, errors.New(advice))
 }
 
-// explain says what the link allows, and for how long.
+// explain says what the link allows, for how long, and what the browser needs.
 func (c *deskConfig) explain(token *client.DeskToken) {
 	rights := "watch"
 	if token.Steer {
@@ -142,5 +148,8 @@ func (c *deskConfig) explain(token *client.DeskToken) {
 	const clockSkew = time.Minute
 	if time.Until(token.ExpiresAt) < c.life-clockSkew {
 		fmt.Fprintln(c.remarks, "That is earlier than --for says: a link ends with its key, or after 2h without one.")
+	}
+	if strings.HasPrefix(token.Link, "https:") {
+		fmt.Fprintln(c.remarks, browserAdvice)
 	}
 }
