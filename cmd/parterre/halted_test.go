@@ -143,6 +143,8 @@ func (h *haltedCluster) restore(blocks []string) {
 		}
 	}
 	h.must(n1, strings.ReplaceAll(blocks[3], "--partition 1 --at 2027-03-01T20:04:00Z", named[1]))
+	h.ok(n1.Start()) // as the guide to a recovery says
+	h.must(n1, "until curl -fs localhost:9080/readyz; do sleep 1; done")
 	later, err := os.ReadFile(filepath.Join(h.home, "later.csv"))
 	if err != nil || strings.Count(string(later), "\n") != 1 {
 		t.Errorf("%v: no order is lost, but these are listed:\n%s", err, later)
@@ -255,8 +257,6 @@ func (h *haltedCluster) run(n *nodes.Node, block string) (out string, err error)
 			n.Use(mended)
 		case "systemctl stop parterre":
 			err = n.Stop(ctx)
-		case "systemctl start parterre":
-			err = n.Start()
 		case "systemctl restart parterre":
 			err = errors.Join(n.Stop(ctx), n.Start())
 		default:
