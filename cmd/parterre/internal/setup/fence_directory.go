@@ -69,9 +69,26 @@ func (s *setupRun) fenceFormer(ctx context.Context) error {
 	return s.removeUnfenced()
 }
 
+// removeUnfenced lets the node start.
 func (s *setupRun) removeUnfenced() error {
+	// Without the note, only the task tells a repeated run that it may start a node which no setup has made.
+	if !s.isFromSetup() && s.pendingTask == "" {
+		if err := s.beginTask(taskStartNew); err != nil {
+			return err
+		}
+	}
+
 	s.unfenced = nil
 	return node.RemoveUnfenced(s.settings.Data())
+}
+
+// startNewCluster starts a recovered or restored node that no setup has made.
+func (s *setupRun) startNewCluster(ctx context.Context) error {
+	if err := s.startNode(ctx); err != nil {
+		return err
+	}
+	fmt.Fprintln(s.out, "The new cluster's node runs.")
+	return s.endTask()
 }
 
 // checkFenced keeps a setup that has gone on without the fence from reporting success.

@@ -58,6 +58,7 @@ const (
 	taskJoin        setupTask = "join a cluster"
 	taskGrow        setupTask = "grow to a cluster"
 	taskRestartShop setupTask = "restart the shop"
+	taskStartNew    setupTask = "start a recovered or restored cluster"
 
 	// pendingTaskFile is the file that names a setupTask, from the task's first change until its last.
 	pendingTaskFile = server.UnfinishedSetup
@@ -212,7 +213,9 @@ func (s *setupRun) plan(ctx context.Context) (setupWork, error) {
 		return s.grow, s.checkGrowing(ctx)
 	case s.address.IsValid(), s.hasAPIFlags():
 		return nil, s.refuseOtherNode()
-	case s.hasBackupFlag(), s.unfenced != nil: // only the backup address changes, or a recovered node starts
+	case s.unfenced != nil, s.pendingTask == taskStartNew: // a single server, or a hand-made node, was recovered
+		return s.startNewCluster, s.checkSameFlags(ctx)
+	case s.hasBackupFlag(): // only the backup address changes
 		return s.startNode, s.checkSameFlags(ctx)
 	}
 	return nil, s.refuseOtherNode()
