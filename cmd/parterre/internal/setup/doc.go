@@ -8,6 +8,7 @@
 //	setup.go            the command, and the choice of the work
 //	checks*.go          the checks of the host
 //	found.go, join.go   the first host founds a cluster, and the others join it with a token
+//	api_*.go            the API's own address, and the names in its certificate
 //	grow.go             a single server becomes the first node of a cluster
 //	members.go          gives new nodes their votes, once that makes three or five voters
 //	service.go          writes the node's settings and certificate authority, and starts its service
