@@ -27,6 +27,10 @@ spec:
             - name: parterre
               image: parterre:1.0.0 # the nodes' version
               args: [backup, verify]
+              env:
+                - name: PARTERRE_ARCHIVE_KEY_FILE
+                  valueFrom:
+                    secretKeyRef: {name: parterre-archive-key, key: file, optional: true}
               envFrom:
                 - secretRef: {name: parterre-archive}
               resources: {requests: {cpu: "1", memory: 4Gi}, limits: {memory: 4Gi}} # as much memory as a node
@@ -36,6 +40,9 @@ spec:
                 capabilities: {drop: [ALL]}
               volumeMounts:
                 - {name: tmp, mountPath: /tmp}
+                - {name: archive-key, mountPath: /archive-key, readOnly: true}
           volumes:
             - name: tmp # room for one partition's log
               emptyDir: {}
+            - name: archive-key
+              secret: {secretName: parterre-archive-key, defaultMode: 0440, optional: true}

@@ -107,6 +107,9 @@ spec:
             - name: PARTERRE_TRUSTED_PROXIES # without it, all buyers of a shop share the limits of one address
               valueFrom:
                 configMapKeyRef: {name: parterre-site, key: pods, optional: true}
+            - name: PARTERRE_ARCHIVE_KEY_FILE
+              valueFrom:
+                secretKeyRef: {name: parterre-archive-key, key: file, optional: true}
           envFrom: # PARTERRE_ARCHIVE and its keys: see backup.yaml
             - secretRef: {name: parterre-archive, optional: true}
           ports:
@@ -133,9 +136,12 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /data}
             - {name: config, mountPath: /config, readOnly: true}
+            - {name: archive-key, mountPath: /archive-key, readOnly: true}
       volumes:
         - name: config
           configMap: {name: parterre-nodes}
+        - name: archive-key
+          secret: {secretName: parterre-archive-key, defaultMode: 0440, optional: true}
   volumeClaimTemplates:
     - metadata:
         name: data

@@ -32,6 +32,10 @@ spec:
         - --data=/data/recovered
         - --at=2027-03-01T20:04:00Z # the last good moment
         - --output=csv
+      env:
+        - name: PARTERRE_ARCHIVE_KEY_FILE
+          valueFrom:
+            secretKeyRef: {name: parterre-archive-key, key: file, optional: true}
       envFrom:
         - secretRef: {name: parterre-archive}
       resources: {requests: {cpu: "1", memory: 4Gi}, limits: {memory: 4Gi}} # as much memory as a node
@@ -42,8 +46,11 @@ spec:
       volumeMounts:
         - {name: tmp, mountPath: /tmp}
         - {name: data, mountPath: /data}
+        - {name: archive-key, mountPath: /archive-key, readOnly: true}
   volumes:
     - name: tmp # room for one partition's log
       emptyDir: {}
     - name: data
       persistentVolumeClaim: {claimName: data-parterre-0}
+    - name: archive-key
+      secret: {secretName: parterre-archive-key, defaultMode: 0440, optional: true}

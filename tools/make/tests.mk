@@ -170,7 +170,7 @@ test-compose: deploy-image ## of test-deploy: check the compose file, and run it
 	$(call deployed,TestDeployWithCompose)
 
 test-kubernetes: deploy-image ## of test-deploy: validate the manifests, and run their pods; needs Kubernetes' programs, etcd, PostgreSQL
-	$(call deployed,TestDeployInKubernetes)
+	$(call deployed,TestDeployInKubernetes TestDeployInKubernetesWithTLS)
 
 test-grow: ## of test-hosts: one server grows to three nodes while it sells
 	$(MAKE) test-hosts RUN=TestAShopGrows

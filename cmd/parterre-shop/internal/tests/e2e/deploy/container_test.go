@@ -23,6 +23,7 @@ type container struct {
 	root        string
 	user        string // as uid:gid
 	env         []string
+	input       string // a named pipe for standard input, or ""
 	process     *process.Process
 }
 
@@ -104,7 +105,12 @@ func (c *container) run(command ...string) (out string) {
 func (c *container) start(command ...string) {
 	script := "#!/bin/bash\nexec " + c.lab.sh(`printf '%q ' "$@"`, c.entering()...) + ` "$@"`
 	e2e.Succeeds(c.lab.t, os.WriteFile(c.lab.dir+"/in-"+c.name, []byte(script), 0o600))
-	c.process = c.lab.launch(c.name, c.entering(command...)...)
+
+	words := c.entering(command...)
+	if c.input != "" {
+		words = append([]string{"sh", "-c", `exec "$@" <>"$0"`, c.input}, words...)
+	}
+	c.process = c.lab.launch(c.name, words...)
 }
 
 func (c *container) hasEnded() bool {

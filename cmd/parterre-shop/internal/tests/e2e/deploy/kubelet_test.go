@@ -3,6 +3,7 @@
 package deploy
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 )
@@ -20,6 +22,10 @@ type kubelet struct {
 	*lab
 	api  *http.Client
 	pods map[string]*runningPod // by UID
+	// addresses has the address of each pod by its name. A pod that is created again keeps it, as /etc/hosts only grows.
+	addresses map[string]string
+	hasTLS    bool
+	boss      string // the operator's API key
 }
 
 type runningPod struct {
@@ -43,6 +49,7 @@ type podObject struct {
 type podContainer struct {
 	Image         string
 	Command, Args []string
+	Stdin         bool
 	Env           []struct {
 		Name, Value string
 		ValueFrom   struct{ FieldRef, ConfigMapKeyRef, SecretKeyRef *podReference }
@@ -70,6 +77,7 @@ type podVolume struct {
 type podReference struct {
 	Name, SecretName, ClaimName, Key, FieldPath string
 	DefaultMode                                 int
+	Optional                                    bool
 }
 
 // startKubernetes starts a control plane whose default namespace enforces the profile restricted.
@@ -92,7 +100,7 @@ func startKubernetes(l *lab) *kubelet {
 	l.launch("kube-controller-manager", "kube-controller-manager", "--kubeconfig=.kube/config", "--leader-elect=false",
 		"--secure-port=0", "--controllers=deployment,replicaset,statefulset,job,garbagecollector")
 	api := &http.Client{Transport: &http.Transport{TLSClientConfig: l.trusting("apiserver.crt")}}
-	return &kubelet{lab: l, api: api, pods: map[string]*runningPod{}}
+	return &kubelet{lab: l, api: api, pods: map[string]*runningPod{}, addresses: map[string]string{}}
 }
 
 func (k *kubelet) call(method, path, patch string, result any) {
@@ -110,10 +118,21 @@ func (k *kubelet) call(method, path, patch string, result any) {
 	e2e.Succeeds(k.t, json.Unmarshal(body, result))
 }
 
-// data returns the values of one of the "secrets" or "configmaps".
-func (k *kubelet) data(kind, name string) map[string]string {
-	var object struct{ Data map[string]string }
-	k.call("GET", kind+"/"+name, "", &object)
+// data returns the values of one of the "secrets" or "configmaps". Only an optional one may be missing.
+func (k *kubelet) data(kind string, r *podReference) map[string]string {
+	name := cmp.Or(r.SecretName, r.Name)
+	var found struct {
+		Items []struct{ Data map[string]string }
+	}
+	k.call("GET", kind+"?fieldSelector=metadata.name%3D"+name, "", &found)
+	if len(found.Items) == 0 {
+		if !r.Optional {
+			k.t.Fatalf("%s/%s is missing", kind, name)
+		}
+		return nil
+	}
+
+	object := found.Items[0]
 	if kind == "secrets" {
 		for key, value := range object.Data {
 			plain, err := base64.StdEncoding.DecodeString(value)
@@ -129,12 +148,15 @@ func (k *kubelet) sync() {
 	var list struct{ Items []podObject }
 	k.call("GET", "pods", "", &list)
 	wanted := slices.DeleteFunc(list.Items, func(o podObject) bool { return o.Metadata.DeletionTimestamp != "" })
+	var stopping sync.WaitGroup
 	for uid, p := range k.pods {
 		if !slices.ContainsFunc(wanted, func(o podObject) bool { return o.Metadata.UID == uid }) {
-			p.stop()
+			stopping.Go(p.stop)
 			delete(k.pods, uid)
 		}
 	}
+	stopping.Wait()
+
 	for _, o := range wanted {
 		if k.pods[o.Metadata.UID] == nil {
 			k.pods[o.Metadata.UID] = k.start(&o)
@@ -160,7 +182,8 @@ func (k *kubelet) report(p *runningPod, status string) {
 
 func (k *kubelet) start(o *podObject) *runningPod {
 	c, name, security := &o.Spec.Containers[0], o.Metadata.Name, o.Spec.SecurityContext
-	p := &runningPod{address: fmt.Sprint("10.244.0.", 1+k.count), ports: map[string]string{}}
+	k.addresses[name] = cmp.Or(k.addresses[name], fmt.Sprint("10.244.0.", 1+k.count))
+	p := &runningPod{address: k.addresses[name], ports: map[string]string{}}
 	p.container = k.newContainer(name, c.Image, fmt.Sprint(security.RunAsUser, ":", security.FSGroup), p.address)
 	if p.isParterre() && security.RunAsUser == 0 {
 		p.user = fmt.Sprint("65532:", security.FSGroup)
@@ -179,11 +202,19 @@ func (k *kubelet) start(o *podObject) *runningPod {
 		p.ports[port.Name] = fmt.Sprint(p.address, ":", port.ContainerPort)
 	}
 	p.probes = c.probesAt(p.ports)
-	for key, value := range k.variables(c, map[string]string{"metadata.name": name, "status.podIP": p.address}) {
+	fields := map[string]string{"metadata.name": name, "metadata.namespace": "default", "status.podIP": p.address}
+	for key, value := range k.variables(c, fields) {
 		p.env = append(p.env, key+"="+value)
 		for i := range c.Args {
 			c.Args[i] = strings.ReplaceAll(c.Args[i], "$("+key+")", value)
 		}
+	}
+	if p.ports["peer"] != "" { // no service routes here, so a node need not wait for one when it stops
+		p.env = append(p.env, "PARTERRE_DRAIN_DELAY=0s")
+	}
+	if c.Stdin {
+		p.input = k.dir + "/" + name + ".input"
+		k.sh(`mkfifo $1`, p.input)
 	}
 	p.seal()
 	p.start(p.complete(c.Command, c.Args)...)
@@ -205,16 +236,20 @@ func (c *podContainer) probesAt(ports map[string]string) (urls []string) {
 func (k *kubelet) variables(c *podContainer, fields map[string]string) map[string]string {
 	all := map[string]string{}
 	for _, from := range c.EnvFrom {
-		maps.Copy(all, k.data("secrets", from.SecretRef.Name))
+		maps.Copy(all, k.data("secrets", &from.SecretRef))
 	}
 	for _, e := range c.Env {
 		switch from := e.ValueFrom; {
 		case from.FieldRef != nil:
 			e.Value = fields[from.FieldRef.FieldPath]
 		case from.ConfigMapKeyRef != nil:
-			e.Value = k.data("configmaps", from.ConfigMapKeyRef.Name)[from.ConfigMapKeyRef.Key]
+			e.Value = k.data("configmaps", from.ConfigMapKeyRef)[from.ConfigMapKeyRef.Key]
 		case from.SecretKeyRef != nil:
-			e.Value = k.data("secrets", from.SecretKeyRef.Name)[from.SecretKeyRef.Key]
+			secret := k.data("secrets", from.SecretKeyRef)
+			if secret == nil {
+				continue
+			}
+			e.Value = secret[from.SecretKeyRef.Key]
 		}
 		all[e.Name] = e.Value
 		if e.Value == "" {
@@ -231,9 +266,9 @@ func (k *kubelet) volume(v podVolume, o *podObject) (dir string) {
 	var mode int
 	switch {
 	case v.Secret != nil:
-		files, mode = k.data("secrets", v.Secret.SecretName), v.Secret.DefaultMode
+		files, mode = k.data("secrets", v.Secret), v.Secret.DefaultMode
 	case v.ConfigMap != nil:
-		files, mode = k.data("configmaps", v.ConfigMap.Name), v.ConfigMap.DefaultMode
+		files, mode = k.data("configmaps", v.ConfigMap), v.ConfigMap.DefaultMode
 	case v.PersistentVolumeClaim != nil:
 		k.call("GET", "persistentvolumeclaims/"+v.PersistentVolumeClaim.ClaimName, "", new(any))
 		dir = k.dir + "/claim-" + v.PersistentVolumeClaim.ClaimName

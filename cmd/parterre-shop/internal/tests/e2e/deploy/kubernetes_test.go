@@ -16,56 +16,119 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/testing/poll"
+	"github.com/parterre/parterre/raftlog/archive"
 )
 
 func TestDeployInKubernetes(t *testing.T) {
 	inLab(t, func(l *lab) {
 		k := startKubernetes(l)
 		k.validate()
-		page := l.blocksOf("deploy/kubernetes/README.md", 7)
-		nodes, shop, relay, backUp, stop, plan, carryOut := page[0], page[1], page[2], page[3], page[4], page[5], page[6]
-		database, bucket := k.startDatabase(), s3mem.New()
-		e2e.Succeeds(t, bucket.CreateBucket("backups"))
-		s3 := "?insecure=true&endpoint=" + l.offer(gofakes3.New(bucket).Server()) + "&"
-		var hasWebhook atomic.Bool
-		receiver := l.offer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { hasWebhook.Store(true) }))
-		l.sh(`secret=whsec_$(openssl rand -base64 24)
-			echo "endpoints: [{name: crm, url: 'http://$1', private: true, secrets: [$secret]}]" \
-				>deploy/kubernetes/webhooks.yaml`, receiver)
-		l.resolve("tickets.example", ingressAddress)
+		guide := k.readGuide()
+		buyers := k.sellAndRestoreShop(guide)
 
-		boss := k.follow(strings.Replace(nodes, "?", s3, 1))
-		l.useKey(boss, client.Options{Endpoints: []string{"http://" + k.behind("parterre", 3)[0]}})
-		k.follow(shop)
-		k.follow(relay)
-		ingress := k.startIngress()
-		l.openSale()
-		anna := l.sell("anna")
-		k.follow(backUp)
-		ben := l.sell("ben") // the backup lacks this purchase
+		k.follow(guide.makeKey)
+		k.follow(guide.moveArchive)
+		k.awaitEncryptedArchive()
 
-		k.follow(stop)
-		ingress.stop()
-		database.run("psql", "-c", "alter database shop rename to shop_old", "-c", "create database shop owner shop")
-		k.follow(plan)
-		k.follow(carryOut)
-		k.startIngress()
-		l.keeps(anna, ben)
-
-		k.follow(l.sh(`sed -n 's/^#   //p' deploy/kubernetes/gateways.yaml`) + `
-			kubectl apply -f gateways.yaml && kubectl rollout status deployment/parterre-gateways`)
-		k.behind("parterre", 4)
-		l.keeps(anna, ben, l.sell("cleo"))
-		database.awaitOrders("3")
-		l.sh(`bash in-parterre-webhooks-* parterre-relay webhooks resume crm --since 2020-01-01T00:00:00Z`)
-		poll.For(t, "a webhook arrives", hasWebhook.Load)
+		k.applyOverlayByMistake()
+		k.follow(k.readOverlay().goBack)
+		k.awaitHealth("/data/parterre")
+		l.keeps(append(buyers, l.sell("dora"))...)
 	})
+}
+
+// kubernetesGuide has the blocks of commands of the guide.
+type kubernetesGuide struct {
+	nodes, shop, relay, gateways, backUp, stop, plan, carryOut, makeKey, moveArchive string
+}
+
+// readGuide returns the guide's commands, for a bucket that it starts.
+func (k *kubelet) readGuide() kubernetesGuide {
+	bucket := s3mem.New()
+	e2e.Succeeds(k.t, bucket.CreateBucket("backups"))
+	s3 := "?insecure=true&endpoint=" + k.offer(gofakes3.New(bucket).Server()) + "&"
+
+	page := k.blocksOf("deploy/kubernetes/README.md", 9)
+	return kubernetesGuide{
+		nodes: strings.Replace(page[0], "?", s3, 1), shop: page[1], relay: page[2], backUp: page[3],
+		stop: page[4], plan: page[5], carryOut: page[6],
+		makeKey: page[7], moveArchive: strings.Replace(page[8], "?", s3, 1),
+		gateways: k.sh(`sed -n 's/^#   //p' deploy/kubernetes/gateways.yaml`) + `
+			kubectl apply -f gateways.yaml && kubectl rollout status deployment/parterre-gateways`,
+	}
+}
+
+// sellAndRestoreShop installs all parts, and sells before and after a restore of the shop.
+func (k *kubelet) sellAndRestoreShop(guide kubernetesGuide) (buyers []*e2e.Buyer) {
+	database := k.startDatabase()
+	var hasWebhook atomic.Bool
+	receiver := k.offer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { hasWebhook.Store(true) }))
+	k.sh(`secret=whsec_$(openssl rand -base64 24)
+		echo "endpoints: [{name: crm, url: 'http://$1', private: true, secrets: [$secret]}]" \
+			>deploy/kubernetes/webhooks.yaml`, receiver)
+	k.resolve("tickets.example", ingressAddress)
+
+	k.boss = regexp.MustCompile(`ptk_\S+`).FindString(k.follow(guide.nodes))
+	k.useKey(k.boss, k.throughService())
+	k.follow(guide.shop)
+	k.follow(guide.relay)
+	ingress := k.startIngress()
+	k.openSale()
+	anna := k.sell("anna")
+	k.follow(guide.backUp)
+	ben := k.sell("ben") // the backup lacks this purchase
+
+	k.follow(guide.stop)
+	ingress.stop()
+	database.run("psql", "-c", "alter database shop rename to shop_old", "-c", "create database shop owner shop")
+	k.follow(guide.plan)
+	k.follow(guide.carryOut)
+	k.startIngress()
+	k.keeps(anna, ben)
+
+	k.follow(guide.gateways)
+	k.behind("parterre", 4)
+	buyers = []*e2e.Buyer{anna, ben, k.sell("cleo")}
+	k.keeps(buyers...)
+	database.awaitOrders("3")
+	k.sh(`bash in-parterre-webhooks-* parterre-relay webhooks resume crm --since 2020-01-01T00:00:00Z`)
+	poll.For(k.t, "a webhook arrives", hasWebhook.Load)
+	return buyers
+}
+
+// throughService returns the options of a client that uses the service parterre.
+func (k *kubelet) throughService() client.Options {
+	address := k.behind("parterre", 3)[0]
+	if !k.hasTLS {
+		return client.Options{Endpoints: []string{"http://" + address}}
+	}
+	return client.Options{Endpoints: []string{"https://" + address}, TLS: k.expecting("parterre")}
+}
+
+// awaitHealth waits until `parterre status` in the first pod finds nothing wrong.
+func (k *kubelet) awaitHealth(data string) {
+	k.follow(`until kubectl exec parterre-0 -- parterre status --data ` + data + `; do sleep 1; done`)
+}
+
+// awaitEncryptedArchive waits until the archive has all sales, and checks that it needs its key.
+func (k *kubelet) awaitEncryptedArchive() {
+	k.sh(`now=$(date -u +%FT%T.%3NZ)
+		bash in-parterre-0 parterre key make later --role seller --data /data/parterre # an entry after all sales
+		until bash in-parterre-0 parterre backup verify | awk -v now=$now '$1 == "0" && $3 >= now' | grep .; do
+			sleep 1
+		done`)
+
+	_, err := k.try(`bash in-parterre-0 parterre backup verify --archive-key-file=`)
+	if err == nil || !strings.Contains(err.Error(), archive.ErrEncrypted.Error()) {
+		k.t.Errorf("without the key: %v", err)
+	}
 }
 
 // validate has the API server check all manifests, and two that are wrong on purpose.
 func (k *kubelet) validate() {
 	const apply = "kubectl apply --dry-run=server --validate=strict --warnings-as-errors -f "
 	k.sh(apply + "deploy/kubernetes")
+	k.sh(`for overlay in deploy/kubernetes-tls{,/shop-recover}; do kubectl kustomize $overlay | ` + apply + `-; done`)
 	for edit, reason := range map[string]string{"s/preStop/prestop/": "unknown field", "/capabilities/d": "PodSecurity"} {
 		_, err := k.try(`sed $1 deploy/kubernetes/shop.yaml | `+apply+"-", edit)
 		if err == nil || !strings.Contains(err.Error(), reason) {
@@ -131,6 +194,10 @@ func (k *kubelet) startIngress() *container {
 		"CERTIFICATE=/tickets.pem",
 	}
 	k.sh(`cp tickets.pem deploy/haproxy/shop.cfg $1`, c.root)
+	if k.hasTLS {
+		k.sh(`cp deploy/kubernetes/ca.crt $1 && sed -i '/server n[123] /s|$| ssl verify required ca-file /ca.crt|' $1/shop.cfg`,
+			c.root)
+	}
 	c.start("haproxy", "-n", "100", "-f", "/shop.cfg")
 	return c
 }

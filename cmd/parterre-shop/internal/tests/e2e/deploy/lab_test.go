@@ -75,7 +75,7 @@ func newLab(t *testing.T, dir string) *lab {
 	})
 	t.Setenv("HOME", dir)
 	l.sh(`mount -t tmpfs tmpfs ~`) // an overlay cannot write to an overlay, as /tmp may be
-	l.sh(`tar -C "$1" --exclude={.env,secrets,shop.keys,compose.override.yaml} -c deploy | tar x
+	l.sh(`tar -C "$1" --exclude={.env,secrets,*.key,*.keys,authority.pem,compose.override.yaml} -c deploy | tar x
 		mkdir -p mnt/backup && mount --bind mnt /mnt
 		echo 127.0.0.1 localhost >hosts && mount --bind hosts /etc/hosts
 		ip link set lo up && ip address add $2 dev lo
