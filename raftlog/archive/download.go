@@ -7,15 +7,20 @@ import (
 	"io"
 	"io/fs"
 	"strings"
+	"time"
 
 	"github.com/minio/minio-go/v7"
 )
 
-// This file reads an object from a bucket with one request, and resumes if the connection breaks. A store may close a
-// connection that was opened ahead and has waited for its turn.
+// This file reads an object from a bucket with one request, and resumes if the connection breaks or stalls. A store may
+// close a connection that was opened ahead and has waited for its turn.
 
-// maxResumes is how often in a row a download is resumed without getting a byte.
-const maxResumes = 3
+const (
+	// maxResumes is how often in a row a download is resumed without getting a byte.
+	maxResumes = 3
+	// maxSilence is how long a read waits for a byte before the connection counts as broken.
+	maxSilence = time.Minute
+)
 
 // download is the content of an object.
 type download struct {
@@ -26,7 +31,8 @@ type download struct {
 	etag    string
 	body    io.ReadCloser
 	offset  int64
-	resumes int // since the last byte
+	resumes int           // since the last byte
+	silence time.Duration // maxSilence, except in tests
 }
 
 func startDownload(ctx context.Context, client *minio.Client, bucket, key string) (io.ReadCloser, error) {
@@ -38,7 +44,9 @@ func startDownload(ctx context.Context, client *minio.Client, bucket, key string
 	if err != nil {
 		return nil, err
 	}
-	return &download{ctx: ctx, client: core, bucket: bucket, key: key, etag: info.ETag, body: body}, nil
+	return &download{
+		ctx: ctx, client: core, bucket: bucket, key: key, etag: info.ETag, body: body, silence: maxSilence,
+	}, nil
 }
 
 func isMissing(err error) bool { return minio.ToErrorResponse(err).Code == minio.NoSuchKey }
@@ -46,7 +54,7 @@ func isMissing(err error) bool { return minio.ToErrorResponse(err).Code == minio
 func (d *download) Read(b []byte) (int, error) {
 	for {
 		// Partial result: the bytes before a break count.
-		n, err := d.body.Read(b)
+		n, err := d.readBody(b)
 		d.offset += int64(n)
 		if n > 0 {
 			d.resumes = 0
@@ -63,6 +71,19 @@ func (d *download) Read(b []byte) (int, error) {
 			return n, nil
 		}
 	}
+}
+
+// readBody reads from the present connection, and closes it if no byte arrives in time.
+func (d *download) readBody(b []byte) (int, error) {
+	body := d.body
+	timer := time.AfterFunc(d.silence, fatalOnPanic.Func(func() { _ = body.Close() }))
+	n, err := body.Read(b)
+
+	hasStalled := !timer.Stop()
+	if hasStalled && err != nil && !errors.Is(err, io.EOF) {
+		return n, fmt.Errorf("the store sent nothing for %v", d.silence)
+	}
+	return n, err
 }
 
 // resume asks for the rest of the object, unless the object has changed.

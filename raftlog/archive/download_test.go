@@ -98,6 +98,32 @@ func TestADownloadThatBreaksIsResumedOrFails(t *testing.T) {
 	}
 }
 
+func TestADownloadThatStallsIsResumed(t *testing.T) {
+	const content = "the entries of a segment"
+	store := openServer(t, httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Range") != "" {
+			serveObject(w, r, "first", content)
+			return
+		}
+		w.Header().Set("ETag", `"first"`)
+		w.Header().Set("Last-Modified", time.Now().UTC().Format(http.TimeFormat))
+		w.Header().Set("Content-Length", fmt.Sprint(len(content)))
+		fmt.Fprint(w, content[:4])
+		_ = http.NewResponseController(w).Flush()
+		<-r.Context().Done()
+	})))
+	object, err := store.Get(t.Context(), "object")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer object.Close()
+	object.(*download).silence = 200 * time.Millisecond
+
+	if got, err := io.ReadAll(object); err != nil || string(got) != content {
+		t.Errorf("read %q, %v", got, err)
+	}
+}
+
 func TestOnlyAMissingObjectDoesNotExist(t *testing.T) {
 	for code, status := range map[string]int{"NoSuchKey": 404, "NoSuchBucket": 404, "AccessDenied": 403} {
 		store := openServer(t, httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
