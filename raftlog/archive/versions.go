@@ -46,7 +46,8 @@ func CheckVersions(ctx context.Context, s Store) (string, error) {
 		return "", fmt.Errorf("the bucket has versioning, and no rule was found that expires all old versions. Deleted "+
 			"backups then stay for ever, with the data of erased customers: %s", expiryAdvice)
 	}
-	return fmt.Sprintf("The bucket has versioning, and a rule that expires deleted backups after %d days.", days), nil
+	return fmt.Sprintf("The bucket has versioning, and a rule that expires deleted backups after %d days. If it has "+
+		"Object Lock, which was not checked, they stay until their retention ends, too.", days), nil
 }
 
 // expiryDays returns after how many days all noncurrent versions below a prefix expire, or 0. rules may be nil.

@@ -21,7 +21,7 @@ func TestABucketThatKeepsDeletedBackupsIsReported(t *testing.T) {
 		isFine                 bool
 	}{
 		{"", "", "no versioning", true},
-		{enabled, filter(""), "after 7 days", true},
+		{enabled, filter(""), "after 7 days. If it has Object Lock", true},
 		{enabled, filter("<Prefix>tickets/</Prefix>"), "after 7 days", true},
 		{enabled, "", kept, false},
 		{"<Status>Suspended</Status>", "", kept, false},
