@@ -23,6 +23,8 @@ const (
 	credentialsAdvice = "put the credentials into AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
 )
 
+var errHasCredentials = errors.New("the address has credentials, which logs would show: " + credentialsAdvice)
+
 // parameters say how a bucket is reached.
 type parameters struct {
 	endpoint, region string // "" = not given

@@ -79,6 +79,9 @@ func newClient(p parameters) (*minio.Client, error) {
 		}),
 		Region: p.region, Secure: !p.insecure, BucketLookup: p.lookup, Transport: transport,
 	})
+	if err != nil && strings.Contains(p.endpoint, "@") { // err would repeat the secret
+		return nil, errHasCredentials
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the address's endpoint is refused (%w): %s", err, bucketForm)
 	}

@@ -57,6 +57,9 @@ func Open(address string) (Store, error) {
 		}
 		return url.PathEscape(sign)
 	}))
+	if err != nil && strings.Contains(address, "@") { // err would repeat the secret
+		return nil, fmt.Errorf("archive: %w", errHasCredentials)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("archive: %w", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/minio/minio-go/v7"
 	"github.com/minio/minio-go/v7/pkg/s3utils"
 )
 
@@ -66,8 +67,9 @@ func checkClear(u *url.URL, p parameters, settings awsSettings) error {
 	if err := checkQuery(u.RawQuery); err != nil {
 		return err
 	}
-	if u.User != nil || strings.Contains(p.endpoint, "@") {
-		return errors.New("the address has credentials, which logs would show: " + credentialsAdvice)
+	hasSplitSecret := strings.Contains(u.Host, ":") && strings.Contains(u.Path, "@") // a slash in a secret ends the host
+	if u.User != nil || hasSplitSecret || strings.Contains(p.endpoint, "@") {
+		return errHasCredentials
 	}
 	if p.endpoint != "" {
 		return nil
@@ -107,6 +109,12 @@ func checkQuery(rawQuery string) error {
 
 // signOfAnotherStore returns what suggests that the operator's store is not Amazon's, or "".
 func signOfAnotherStore(p parameters, settings awsSettings) string {
+	if p.insecure {
+		return "insecure=true suggests another store"
+	}
+	if p.lookup == minio.BucketLookupPath {
+		return "force-path-style=true suggests another store"
+	}
 	if endpoint := settings.endpoint(); endpoint.value != "" && !isAtAmazon(endpoint.value) {
 		return endpoint.source + " names another store"
 	}

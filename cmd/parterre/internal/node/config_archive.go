@@ -9,7 +9,8 @@ func (c *Config) unclearArchive() []string {
 		return nil
 	}
 	if err := archive.CheckAddress(c.Archive); err != nil {
-		return []string{"the node sells, but archives nothing: " + err.Error()}
+		const lost = "the node sells, but cannot see whether a restore has replaced it, and archives nothing: "
+		return []string{lost + err.Error()}
 	}
 	return nil
 }

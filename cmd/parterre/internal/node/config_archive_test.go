@@ -16,7 +16,8 @@ func TestAnUnclearArchiveIsAWarningAndStopsNoStart(t *testing.T) {
 		t.Error(err)
 	}
 	warnings := strings.Join(c.warnings(&pflag.FlagSet{}, nil), "\n")
-	if !strings.Contains(warnings, "archives nothing: archive: AWS_ENDPOINT_URL names another store") {
+	const want = "a restore has replaced it, and archives nothing: archive: AWS_ENDPOINT_URL names another store"
+	if !strings.Contains(warnings, want) {
 		t.Errorf("the warnings are %q", warnings)
 	}
 }
