@@ -8,7 +8,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/parterre/parterre/actors"
 	"github.com/parterre/parterre/raftlog"
 )
 
@@ -50,9 +49,9 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	r.CertificateEnds = facts.CertificateEnds
 
 	nodeWarnings := n.warnings()
-	fullPartitions := loadWarnings(&n.health.fullPartitions)
+	limits := loadWarnings(&n.health.nearLimits)
 	undialledPeers := loadWarnings(&n.health.undialledPeers) // the peers that only old connections still reach
-	r.Warnings = slices.Concat(nodeWarnings, facts.Warnings, fullPartitions, undialledPeers)
+	r.Warnings = slices.Concat(nodeWarnings, facts.Warnings, limits, undialledPeers)
 	advice := slices.Concat(facts.Advice, n.distantVoters(now))
 	if address := n.checkAddress(); !address.OK { // behind NAT, a single node may never find itself
 		advice = append(advice, Warning{Check: address.Name, Detail: address.Detail})
@@ -71,32 +70,11 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	}
 }
 
-// loadWarnings returns the warnings that a background check, such as assessLimits, has stored; nil before its first
+// loadWarnings returns the warnings that a background check, such as watchLimits, has stored; nil before its first
 // run.
 func loadWarnings(warnings *atomic.Pointer[[]Warning]) []Warning {
 	if found := warnings.Load(); found != nil {
 		return *found
-	}
-	return nil
-}
-
-// assessLimits records the partitions that this node leads and that are near their limit on events.
-func (n *Node) assessLimits() {
-	var warnings []Warning
-	for _, part := range n.parts {
-		if leads(part.group.Leadership()) {
-			warnings = append(warnings, nearEventLimit(part.id, part.machine.Limits())...)
-		}
-	}
-	n.health.fullPartitions.Store(&warnings)
-}
-
-func nearEventLimit(partition uint32, uses []actors.LimitUse) []Warning {
-	for _, use := range uses {
-		if use.Name == "events" && usedShare(use) >= nearLimit {
-			return []Warning{{Check: "limit", Detail: fmt.Sprintf(
-				"partition %d has %d of at most %d events: delete past events", partition, use.Used, use.Max)}}
-		}
 	}
 	return nil
 }

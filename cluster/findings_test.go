@@ -10,17 +10,20 @@ import (
 	"github.com/parterre/parterre/raftlog"
 )
 
-func TestFourFifthsOfTheEventsCauseAWarning(t *testing.T) {
+func TestFourFifthsOfALimitCauseAWarning(t *testing.T) {
 	partition := actors.NewPartition(actors.Options{})
 	defer partition.Stop()
-	for percent, want := range map[int64]int{79: 0, 80: 1} {
-		uses := partition.Limits()
+	uses := partition.Limits()
+	for percent, want := range map[int64]int{79: 0, 80: len(uses)} {
 		for i := range uses {
 			uses[i].Used, uses[i].Max = percent, 100
 		}
-		if got := nearEventLimit(0, uses); len(got) != want {
+		if got := nearLimits("partition 0", uses...); len(got) != want {
 			t.Errorf("%d %%: %v", percent, got)
 		}
+	}
+	if got := nearLimits("the cluster", actors.LimitUse{Name: "voters", Used: MaxMembers, Max: MaxMembers}); got != nil {
+		t.Errorf("a limit that is used up on purpose: %v", got)
 	}
 }
 

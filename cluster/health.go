@@ -31,7 +31,8 @@ type health struct {
 	meter          disk.Meter
 	disk           atomic.Pointer[diskVerdict]
 	archive        atomic.Pointer[string]    // why the archive is stuck; nil = it is not
-	fullPartitions atomic.Pointer[[]Warning] // the partitions that are near their limit on events
+	nearLimits     atomic.Pointer[[]Warning] // the lasting limits that are nearly reached
+	lostRedundancy atomic.Pointer[[]Warning] // the voters that lag, or cannot reach each other
 	undialledPeers atomic.Pointer[[]Warning] // the peers that only old connections reach
 	rounds         atomic.Int64              // how many rounds watchHealth has made
 	lastRoundAt    atomic.Pointer[time.Time] // the time of its last round
@@ -60,7 +61,6 @@ func (n *Node) watchHealth() {
 
 		n.assessDisk(&assessor, now)
 		n.assessArchive(waits)
-		n.assessLimits()
 	}
 }
 

@@ -75,8 +75,8 @@ type report struct {
 	// Warnings are the node's health checks that fail. Notes are findings that are shown, but are no failure.
 	Warnings []Warning `json:"warnings,omitempty"`
 	Notes    []Warning `json:"notes,omitempty"`
-	// RoundTripsMillis has the round trips to the peers that this node reaches.
-	RoundTripsMillis map[string]int64 `json:"round_trips_ms,omitempty"`
+	// RoundTripsMillis has the round trips to the peers that this node reaches; nil = its version does not say.
+	RoundTripsMillis map[string]int64 `json:"round_trips_ms,omitzero"`
 	// The remaining fields come from Facts.
 	Strict            bool      `json:"strict,omitempty"`
 	Archive           string    `json:"archive,omitempty"`

@@ -144,6 +144,11 @@ func (state *peerState) reachable(now time.Time) bool {
 	return !state.answeredAt.IsZero() && now.Sub(state.answeredAt) < reachableFor
 }
 
+// isFresh reports whether a report has just arrived from the peer. The peer then runs, even if it cannot be reached.
+func (state *peerState) isFresh(now time.Time) bool {
+	return !state.receivedAt.IsZero() && now.Sub(state.receivedAt) < reachableFor
+}
+
 // stateOf returns a peer's entry, and creates it if it is missing; t.mu is held.
 func (t *peerTable) stateOf(node string) *peerState {
 	state := t.peerStates[node]
