@@ -1,2 +1,2 @@
-// Package diskfree reads how much room a disk has left for ordinary users, as the value of a metric.
+// Package diskfree reads how much room a disk has left for ordinary users.
 package diskfree

@@ -2,7 +2,4 @@
 
 package diskfree
 
-import "math"
-
-// Bytes returns NaN, since the room on a disk is unknown here.
-func Bytes(string) float64 { return math.NaN() }
+func measure(string) Room { return Room{} }

@@ -2,16 +2,18 @@
 
 package diskfree
 
-import (
-	"math"
-	"syscall"
-)
+import "syscall"
 
-// Bytes returns the room on a file's disk; NaN = it is unknown.
-func Bytes(file string) float64 {
+func measure(file string) Room {
 	var disk syscall.Statfs_t
-	if syscall.Statfs(file, &disk) != nil || disk.Blocks == 0 { // some file systems have no size
-		return math.NaN()
+	if syscall.Statfs(file, &disk) != nil {
+		return Room{}
 	}
-	return float64(disk.Bavail) * float64(disk.Bsize)
+
+	// The fields' types differ between the systems, and FreeBSD counts below zero.
+	block := uint64(disk.Bsize)
+	return Room{
+		Bytes: disk.Blocks * block, FreeBytes: uint64(max(disk.Bavail, 0)) * block,
+		Inodes: disk.Files, FreeInodes: uint64(max(disk.Ffree, 0)),
+	}
 }

@@ -11,16 +11,17 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cluster"
+	"github.com/parterre/parterre/internal/diskfree"
 	"github.com/parterre/parterre/internal/lastcopy"
 )
 
-// This file gathers the "facts": the state of this node's certificates and backups, which `parterre status` shows.
-// Package cluster knows neither, so the reloader, which watches the certificates' files, stores them for it.
+// This file gathers the "facts": the state of this node's certificates, disk space and backups, for `parterre status`.
+// Package cluster knows none, so the reloader, which watches the certificates' files, stores them for it.
 
 // factsInterval is how often the facts are brought up to date.
 const factsInterval = time.Second
 
-// gatherFacts stores what `status` shows about this node's certificates and backups.
+// gatherFacts stores what `status` shows about this node's certificates, disk space and backups.
 func (r *reloader) gatherFacts(now time.Time) {
 	c := r.startSettings
 	// With Strict, `status` shows the advice about backups as warnings, and without it as notes. A node is strict if it
@@ -47,6 +48,7 @@ func (r *reloader) gatherFacts(now time.Time) {
 		}
 	}
 
+	facts.Warnings = append(facts.Warnings, spaceWarnings(c.Data, diskfree.Of(c.Data))...)
 	facts.Advice = c.backupAdvice(lastcopy.Read(lastcopy.File), r.startedAt, now)
 
 	// An archive that is not encrypted gets only a note: a warning would make `status` exit with 1 on every upgraded

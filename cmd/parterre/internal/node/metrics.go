@@ -8,9 +8,9 @@ import (
 	gometrics "github.com/hashicorp/go-metrics"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
-	"golang.org/x/sys/unix"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/internal/diskfree"
 )
 
 // raftMetricExpiration is how long a Raft series is kept after its last sample.
@@ -46,18 +46,22 @@ func newRegistry(dataDir string) (*prometheus.Registry, error) {
 // registerDisk adds gauges for the size and free space of the data directory's file system. Operators need them because
 // a node stops when it cannot write.
 func registerDisk(registry *prometheus.Registry, dataDir string) {
-	gauge := func(name, help string, blocks func(*unix.Statfs_t) uint64) {
+	gauge := func(name, help string, figure func(diskfree.Room) uint64) {
 		registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, func() float64 {
-			var s unix.Statfs_t
-			if err := unix.Statfs(dataDir, &s); err != nil {
+			room := diskfree.Of(dataDir)
+			if room == (diskfree.Room{}) {
 				return math.NaN() // the directory is not there yet
 			}
-			return float64(blocks(&s)) * float64(s.Bsize)
+			return float64(figure(room))
 		}))
 	}
 
 	gauge("parterre_disk_free_bytes", "Free space on the data directory's file system.",
-		func(s *unix.Statfs_t) uint64 { return s.Bavail })
+		func(r diskfree.Room) uint64 { return r.FreeBytes })
 	gauge("parterre_disk_size_bytes", "Size of the file system that the data directory is on.",
-		func(s *unix.Statfs_t) uint64 { return s.Blocks })
+		func(r diskfree.Room) uint64 { return r.Bytes })
+	gauge("parterre_disk_free_inodes", "Free inodes on the data directory's file system.",
+		func(r diskfree.Room) uint64 { return r.FreeInodes })
+	gauge("parterre_disk_size_inodes", "All inodes of the data directory's file system; 0 if it has no such limit.",
+		func(r diskfree.Room) uint64 { return r.Inodes })
 }
