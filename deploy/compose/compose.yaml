@@ -27,7 +27,8 @@ x-node: &node
     PARTERRE_TRUSTED_PROXIES: 172.29.80.20,172.29.80.21 # shop and proxy
     PARTERRE_ARCHIVE: file:///backup
   healthcheck:
-    test: [CMD, /usr/bin/parterre, status, --ignore=limit] # many events must not stop an upgrade or a restore
+    # Many events, or a disk that fills, must not stop an upgrade or a restore.
+    test: [CMD, /usr/bin/parterre, status, --ignore=limit, --ignore=space]
     interval: 10s
     start_period: 1m
 

@@ -659,7 +659,7 @@ export class Operations extends Transport {
     return this.call({ method: "PATCH", route: "/v1/access", names: { }, body, ...options });
   }
 
-  /** Nodes, partitions, leaders, lag and state hashes. For operators. */
+  /** Nodes, partitions, leaders, lag and state hashes. For operators. A node that has started without a majority cannot check keys, and answers 503 no_leader within two seconds. */
   getCluster(options?: CallOptions): Promise<S.Cluster> {
     return this.call({ method: "GET", route: "/v1/cluster", names: { }, ...options });
   }

@@ -2281,7 +2281,7 @@ export type Cluster = {
   partitions: Partition[];
   /** The voters that are to lead, the best first. */
   preferred_leaders?: string[];
-  /** The shortest recent round trip from each reachable node to each node that it reaches. */
+  /** The shortest recent round trip from each node whose reports arrive to each node that it reaches. */
   round_trips?: Array<{
     from: string;
     to: string;
@@ -2296,7 +2296,7 @@ export type Cluster = {
   /** Problems that reachable nodes report, each with its remedy. */
   warnings?: Array<{
     node: string;
-    /** The check's name: disk, archive, certificate, connection, limit, backup, copy, voters, distance, address, or a name added later. */
+    /** The check's name: disk, space, archive, certificate, connection, lag, limit, backup, copy, voters, distance, address, or a name added later. */
     check: string;
     detail: string;
   }>;

@@ -34,6 +34,7 @@ type AskConfig struct {
 	output      string // table or json; "" where there is no choice
 	Data        string // data directory of the local node to ask
 	flags       *pflag.FlagSet
+	isStatus    bool // the command is `parterre status`, so its errors must not advise that command
 }
 
 // localEndpoints returns the default HTTP addresses of local nodes: first for `parterre dev`, then for `parterre
@@ -71,12 +72,12 @@ func ownData() string {
 		return here
 	}
 
-	service, _ := server.ReadSettings(node.ServiceConfig) // without settings, Data returns the service's default
-	if _, err := os.Stat(filepath.Join(service.Data(), node.OwnerSocket)); err == nil {
-		return service.Data() // a node that waits for others has only its socket
+	service := serviceData()
+	if _, err := os.Stat(filepath.Join(service, node.OwnerSocket)); err == nil {
+		return service // a node that waits for others has only its socket
 	}
-	if cluster.HasData(service.Data()) {
-		return service.Data()
+	if cluster.HasData(service) {
+		return service
 	}
 	return here
 }
@@ -176,10 +177,17 @@ func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Cl
 		return cli.Fail(cli.ExitFailure, err)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		err = fmt.Errorf("no answer within %s. Changes need a majority of the nodes: 'parterre status' shows them",
-			c.timeout)
+		err = c.timeoutError()
 	}
-	return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w%s", err, c.otherNodesHint()))
+	hint := cmp.Or(c.silentServiceHint(context.WithoutCancel(ctx)), c.otherNodesHint())
+	return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w%s", err, hint))
+}
+
+func (c *AskConfig) timeoutError() error {
+	if c.isStatus {
+		return fmt.Errorf("no answer within %s", c.timeout)
+	}
+	return fmt.Errorf("no answer within %s. Changes need a majority of the nodes: 'parterre status' shows them", c.timeout)
 }
 
 // otherNodesHint returns a hint on how to ask other nodes, or "" if the caller named the nodes.

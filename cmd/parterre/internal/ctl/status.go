@@ -21,7 +21,7 @@ import (
 // of findings: a warning makes the command exit with 1, and a note is only printed.
 
 // earlyChecks are the checks that --ignore accepts. They warn long before sales suffer.
-var earlyChecks = []string{"certificate", "limit"}
+var earlyChecks = []string{"certificate", "limit", "space"}
 
 // statusConfig holds the flags of `parterre status`.
 type statusConfig struct {
@@ -30,11 +30,11 @@ type statusConfig struct {
 }
 
 func newStatus(std cli.Streams) *cobra.Command {
-	c := &statusConfig{}
+	c := &statusConfig{AskConfig: AskConfig{isStatus: true}}
 	cmd := c.command(std, "status", "Show nodes, partitions, leaders and lag", cobra.NoArgs, c.status)
 	cmd.Long = "Show nodes, partitions, leaders and lag, as one node sees them, and each problem with its remedy.\n" +
 		"Exit code 0: all is well, or there are only notes; 1: a node is unreachable or waits for others, a partition\n" +
-		"has no leader or is halted, or a node warns, as about disk, backups or certificates; 3: no node answered."
+		"has no leader or is halted, or a node warns, as about disks, links or backups; 3: no node answered."
 
 	c.Register(cmd.Flags(), 5*time.Second, "give up after this long")
 	c.RegisterOutput(cmd.Flags())
@@ -63,7 +63,7 @@ func (c *statusConfig) status(ctx context.Context, api *client.Client, _ []strin
 		}
 	}
 
-	seen, err := api.Cluster(ctx)
+	seen, err := c.readStatus(ctx, api)
 	if err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (c *statusConfig) status(ctx context.Context, api *client.Client, _ []strin
 
 	printErr := c.Print(out, seen, func(out io.Writer) error { return printStatus(out, seen) })
 	// Fail returns nil if there is no error.
-	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen)))
+	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen), c.checkCrashLoop(ctx)))
 }
 
 func printStatus(w io.Writer, s *client.ClusterStatus) error {
@@ -225,6 +225,12 @@ func troubles(s *client.ClusterStatus) error {
 
 // unreachableRemedy returns what to do about an unreachable node.
 func unreachableRemedy(s *client.ClusterStatus, lost client.NodeStatus) string {
+	isInContact := func(trip client.RoundTrip) bool { return trip.From == lost.Node || trip.To == lost.Node }
+	if slices.ContainsFunc(s.RoundTrips, isInContact) {
+		return fmt.Sprintf("It had contact with a node a moment ago. If it runs, keep it, and open %s for all nodes in "+
+			"each firewall", lost.Peer)
+	}
+
 	replace := "parterre member add NAME --peer HOST:PORT"
 	checkClocks := ""
 
@@ -236,11 +242,12 @@ func unreachableRemedy(s *client.ClusterStatus, lost client.NodeStatus) string {
 	}
 
 	if !reachesLeader(s) {
-		return checkClocks +
-			"This node reaches no leader, and may itself be cut off: remove nothing, and run `parterre status` on another host"
+		return checkClocks + "This node reaches no leader, and may itself be cut off: remove nothing, and run " +
+			"`parterre status` on the other hosts. If they are down, start them"
 	}
 
-	remedy := checkClocks + fmt.Sprintf("If its disk is lost: parterre member remove %s; %s", lost.Node, replace)
+	remedy := checkClocks + "If it has stopped, its log says why (`journalctl -u parterre` on its host). " +
+		fmt.Sprintf("If its disk is lost: parterre member remove %s; %s", lost.Node, replace)
 	if lost.Version == "" { // the answering node has never heard from it
 		remedy += fmt.Sprintf(". If %s is not its address: parterre member move %s --peer HOST:PORT", lost.Peer, lost.Node)
 	}

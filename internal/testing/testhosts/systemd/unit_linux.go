@@ -23,6 +23,7 @@ type unit struct {
 	name     string
 	settings atomic.Pointer[settings]
 	status   atomic.Pointer[status]
+	restarts atomic.Int64 // automatic restarts since the last start
 
 	startOther func(name string) error // starts another unit
 
@@ -54,6 +55,7 @@ func (u *unit) start() error {
 		u.status.Store(&status{state: "active"})
 		return nil
 	}
+	u.restarts.Store(0)
 	cmd, err := u.launch()
 	if err != nil {
 		return err
@@ -123,6 +125,7 @@ func (u *unit) supervise(ctx context.Context, cmd *exec.Cmd) *status {
 			return &status{state: "inactive"}
 		case <-time.After(u.duration("RestartSec", time.Second/10)):
 		}
+		u.restarts.Add(1)
 		var err error
 		if cmd, err = u.launch(); err != nil {
 			return failed
@@ -186,6 +189,7 @@ func (u *unit) properties() map[string]string {
 	properties := map[string]string{
 		"Id": u.name, "User": u.settings.Load().last("User"), "UnitFileState": "disabled",
 		"ActiveState": now.state, "MainPID": strconv.Itoa(now.pid), "ExecMainStatus": strconv.Itoa(now.exitCode),
+		"NRestarts": fmt.Sprint(u.restarts.Load()),
 	}
 	if exists(u.link()) {
 		properties["UnitFileState"] = "enabled"

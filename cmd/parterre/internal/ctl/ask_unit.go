@@ -1,0 +1,83 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
+)
+
+// This file asks systemd about this host's node, which cannot report that it is dead, or that it keeps crashing.
+
+const readJournal = "`sudo journalctl -u parterre -n 20` says why"
+
+// A service is in a crash loop if systemd has restarted it loopRestarts times, and it has run for less than loopUptime.
+const (
+	loopRestarts = 3
+	loopUptime   = 30 * time.Second
+)
+
+// serviceData returns the data directory of this host's service.
+func serviceData() string {
+	service, _ := server.ReadSettings(node.ServiceConfig) // without settings, Data returns the service's default
+	return filepath.Clean(service.Data())
+}
+
+// meansService reports whether the command is for this host's service: the caller has named no other node.
+func (c *AskConfig) meansService() bool {
+	if c.flags.Changed("data") || c.askedSocket() != "" {
+		return filepath.Clean(c.Data) == serviceData()
+	}
+	return !c.flags.Changed("endpoints")
+}
+
+// silentServiceHint returns the state of a service that has not answered, or "" if the command is not for a service.
+func (c *AskConfig) silentServiceHint(ctx context.Context) string {
+	if !c.meansService() || server.IsFresh() {
+		return ""
+	}
+
+	const intro = ".\nThis host's service parterre "
+	switch state := server.NodeProperty(ctx, "ActiveState"); state {
+	case "":
+		return ""
+	case "activating": // the unit's type is exec, so it has this state only between a failure and the next start
+		return intro + "has failed, and systemd keeps starting it (activating): " + readJournal
+	case "failed":
+		return intro + "has failed: " + readJournal + ". Correct that, and run `sudo systemctl start parterre`"
+	case "inactive":
+		return intro + "is stopped (inactive): " + readJournal + ". `sudo systemctl start parterre` starts it"
+	default:
+		if !c.isStatus { // the request may only have waited for a majority
+			return ""
+		}
+		return intro + "is " + state + ", but does not answer: " + readJournal
+	}
+}
+
+// checkCrashLoop returns an error if this host's service answers only between two crashes.
+func (c *AskConfig) checkCrashLoop(ctx context.Context) error {
+	if !c.meansService() {
+		return nil
+	}
+	socket, err := os.Stat(filepath.Join(serviceData(), node.OwnerSocket)) // each start creates it anew
+	if err != nil {
+		return nil // there is no service, or only root can see it
+	}
+	uptime := time.Since(socket.ModTime())
+	if uptime.Abs() >= loopUptime {
+		return nil
+	}
+
+	restarts, _ := strconv.Atoi(server.NodeProperty(ctx, "NRestarts")) // 0 if it is unknown
+	if restarts < loopRestarts {
+		return nil
+	}
+	return fmt.Errorf("this host's service parterre has failed and restarted %d times, last %v ago: %s",
+		restarts, uptime.Round(time.Second), readJournal)
+}
