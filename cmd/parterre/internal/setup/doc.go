@@ -11,6 +11,7 @@
 //	api_*.go            the API's own address, and the names in its certificate
 //	grow.go             a single server becomes the first node of a cluster
 //	members.go          gives new nodes their votes, once that makes three or five voters
+//	members_*.go        checks that any voter may fail
 //	service.go          writes the node's settings and certificate authority, and starts its service
 //
 // A backup address holds two things. The nodes write the cluster's archive there (package raftlog/archive), and each

@@ -29,6 +29,10 @@ const maxLearnerWait = 10 * time.Second
 type membership struct {
 	voters, caughtUp, behind []client.Member
 	isChanging               bool // a member is being promoted
+
+	// noteFaults sets these fields.
+	inContact map[string]bool // the members that reach another member, or are reached
+	faults    string          // a line for each fault of the members that run
 }
 
 func membershipOf(members []client.Member) (ms membership) {
@@ -103,6 +107,11 @@ func (s *setupRun) finishMembership(ctx context.Context) error {
 		if err := server.Await(ctx, s.revokeTokens); err != nil {
 			return fmt.Errorf("the token was not revoked: %w", err)
 		}
+	}
+
+	members, err = s.awaitRedundancy(ctx)
+	if err != nil {
+		return err
 	}
 
 	s.printAddress()
@@ -219,6 +228,8 @@ func (ms membership) describe(ownName string) string {
 // describeLearner returns a line that says when a learner gets its vote.
 func (ms membership) describeLearner(name string) string {
 	switch {
+	case ms.canGrowWithAllLearners():
+		return name + " has caught up, but does not vote yet.\n"
 	case len(ms.voters) < 3:
 		return name + " has caught up. It votes once a third node has joined.\n"
 	case len(ms.voters) < 5:
@@ -227,10 +238,10 @@ func (ms membership) describeLearner(name string) string {
 	return fmt.Sprintf("%s has caught up. To let it vote, run `parterre member promote %[1]s`.\n", name)
 }
 
-// describeProblems returns a line for each member that does not answer, or that delays a promotion.
+// describeProblems returns a line for each member that does not answer, delays a promotion, or has a fault.
 func (ms membership) describeProblems() (lines string) {
 	for _, m := range slices.Concat(ms.voters, ms.behind) {
-		if !m.Reachable {
+		if !m.Reachable && !ms.inContact[m.Node] {
 			lines += fmt.Sprintf("%s does not answer at %s. If it is lost, run `parterre member remove %[1]s`, and then "+
 				"`parterre setup` here.\n", m.Node, m.Peer)
 		}
@@ -240,7 +251,7 @@ func (ms membership) describeProblems() (lines string) {
 			lines += m.Node + " is still catching up. If its setup has stopped, repeat it there.\n"
 		}
 	}
-	return lines
+	return lines + ms.faults
 }
 
 // printTokenIfNeeded prints a new token, if the cluster needs more nodes to have three.
