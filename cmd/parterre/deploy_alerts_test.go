@@ -3,10 +3,8 @@
 package main
 
 import (
-	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"hash/crc32"
 	"net/http"
 	"net/url"
 	"os"
@@ -19,9 +17,6 @@ import (
 	"syscall"
 	"testing"
 	"time"
-
-	"github.com/hashicorp/raft"
-	raftboltdb "github.com/hashicorp/raft-boltdb/v2"
 
 	"github.com/parterre/parterre/bench/process"
 	"github.com/parterre/parterre/cmd/cli"
@@ -107,11 +102,18 @@ func TestDeployAlerts(t *testing.T) {
 	filler := filepath.Join(m.dir, "n2", "filler")
 	m.fires("ParterreDiskAlmostFull", func() { m.ok(exec.Command("fallocate", "-l", "230M", filler).Run()) })
 	m.ok(os.Remove(filler))
+	m.fires("ParterreInodesAlmostGone", func() {
+		script := `mount -o remount,nr_inodes=$(($(df --output=iused "$0" | tail -n 1) + 1)) "$0"`
+		m.ok(exec.Command("sh", "-c", script, filepath.Dir(filler)).Run())
+	})
+	m.ok(exec.Command("mount", "-o", "remount,nr_inodes=100000", filepath.Dir(filler)).Run())
+	m.fires("ParterreLinkDown", func() { surround(t, m.Nodes[1], surroundings{Closed: []string{"n3"}}) })
+	surround(t, m.Nodes[1], surroundings{})
 
 	m.fires("ParterreNodeDown", func() { m.ok(m.Nodes[2].Kill()) })
 	m.firesNow("ParterreVoterLost")
 	m.fires("ParterrePartitionHalted", func() {
-		m.alterHashes(m.Nodes[2].Dir)
+		alterHashes(t, m.Nodes[2].Dir)
 		m.ok(m.Nodes[2].Start())
 	})
 	m.fires("ParterreNoLeader", func() {
@@ -280,36 +282,6 @@ func (m *monitored) rush(alert string, send func(node string)) {
 		return slices.Contains(m.firing(), alert)
 	})
 	m.fired[alert] = true
-}
-
-// alterHashes makes a node find a state hash in its log that differs from the computed hash.
-func (m *monitored) alterHashes(dataDir string) {
-	m.t.Helper()
-	logs, err := filepath.Glob(filepath.Join(dataDir, "*", "*", "log.db"))
-	m.ok(err)
-	altered := 0
-	for _, path := range logs {
-		store, err := raftboltdb.NewBoltStore(path)
-		m.ok(err)
-		last, err := store.LastIndex()
-		m.ok(err)
-		for i := uint64(1); i <= last; i++ {
-			var entry raft.Log
-			const checkpoint, bytes = 2, 34 // see raftlog/entry.go
-			if store.GetLog(i, &entry) != nil || len(entry.Data) != bytes || entry.Data[1] != checkpoint {
-				continue
-			}
-			entry.Data[bytes-5]++
-			sum := crc32.Checksum(entry.Data[:bytes-4], crc32.MakeTable(crc32.Castagnoli))
-			binary.LittleEndian.PutUint32(entry.Data[bytes-4:], sum)
-			m.ok(store.StoreLog(&entry))
-			altered++
-		}
-		m.ok(store.Close())
-	}
-	if altered == 0 {
-		m.t.Fatalf("no state hash in %v", logs)
-	}
 }
 
 // query asks Prometheus; each series that it answers is a set of labels.

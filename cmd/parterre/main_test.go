@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/bench/nodes"
-	"github.com/parterre/parterre/cluster/faults"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/httpapi/client"
@@ -25,9 +24,10 @@ import (
 const asNode = "TEST_AS_PARTERRE"
 
 func TestMain(m *testing.M) {
-	node.FollowFaults = faults.Follow
+	node.FollowFaults = followFaults
 	if os.Getenv(asNode) != "" {
 		segmentsize.Bytes = segmentsize.Default // package clustertest has lowered it
+		followRoom()
 		main()
 	}
 	os.Setenv(asNode, "1") // for the processes that the tests start
@@ -136,13 +136,10 @@ func (p *processes) waitReady(t *testing.T) {
 	}
 }
 
-// wantNoTrouble checks that `parterre status` finds nothing wrong.
+// wantNoTrouble waits until `parterre status` finds nothing wrong. A warning outlasts its cause by a round of reports.
 func (p *processes) wantNoTrouble(t *testing.T) {
 	t.Helper()
-	code, out, errs := call(t, "status", "--endpoints", strings.Join(p.Endpoints(), ","), "--timeout", patience.String())
-	if code != cli.ExitOK {
-		t.Errorf("status: exit code %d\n%s%s", code, out, errs)
-	}
+	awaitCall(t, "status --endpoints "+strings.Join(p.Endpoints(), ",")+" --timeout "+patience.String(), cli.ExitOK)
 }
 
 // lead makes a node the leader of the first partition.

@@ -16,6 +16,14 @@ groups:
         annotations:
           summary: "no node reaches the voter {{ $labels.voter }}: the next fault may stop the sale"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrevoterlost
+      - alert: ParterreLinkDown
+        expr: | # a voter that no node reaches is ParterreVoterLost
+          parterre_cluster_voter_reachable == 0 and on (job, voter) parterre_cluster_voter_reachable == 1
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} cannot reach the voter {{ $labels.voter }}, which runs: check the firewall of the peer port"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrelinkdown
       - alert: ParterreShopDown
         expr: up{job=~"parterre-(shop|relay)"} == 0
         for: 2m
@@ -104,6 +112,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk left"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrediskalmostfull
+      - alert: ParterreInodesAlmostGone
+        expr: parterre_disk_free_inodes / parterre_disk_size_inodes < 0.15
+        for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value | humanizePercentage }} of its disk's inodes left"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterreinodesalmostgone
       - alert: ParterreDiskLagging
         expr: parterre_cluster_disk_slow == 1
         for: 30s

@@ -57,7 +57,7 @@ tests:
               summary: "nobody leads partition 0: its events sell nothing"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrenoleader
 
-  - name: a pod that is evicted has no series, and the others tell; one that restarts, or one broken link, is nothing
+  - name: a pod that is evicted has no series, and the others tell; one that restarts, or one broken link, is not lost
     interval: 1m
     input_series:
       - {series: 'up{job="parterre", instance="n1"}', values: 1x20}
@@ -78,6 +78,51 @@ tests:
             exp_annotations:
               summary: "no node reaches the voter n3: the next fault may stop the sale"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrevoterlost
+
+  - name: a link that is closed in one direction names both ends; a restart and a lost voter are no closed link
+    interval: 1m
+    input_series:
+      - {series: 'parterre_cluster_voter_reachable{job="parterre", instance="n1", voter="n3"}', values: 1x10 0x9}
+      - {series: 'parterre_cluster_voter_reachable{job="parterre", instance="n2", voter="n3"}', values: 1x4 0x15}
+      - {series: 'parterre_cluster_voter_reachable{job="parterre", instance="n1", voter="n2"}', values: 1 0 1x18}
+      - {series: 'parterre_cluster_voter_reachable{job="parterre", instance="n3", voter="n2"}', values: 1x10 stale}
+    alert_rule_test:
+      - {alertname: ParterreLinkDown, eval_time: 105s}
+      - {alertname: ParterreLinkDown, eval_time: 6m}
+      - alertname: ParterreLinkDown
+        eval_time: 8m
+        exp_alerts:
+          - exp_labels: {severity: page, job: parterre, instance: n2, voter: n3}
+            exp_annotations:
+              summary: "n2 cannot reach the voter n3, which runs: check the firewall of the peer port"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrelinkdown
+      - {alertname: ParterreVoterLost, eval_time: 8m}
+      - {alertname: ParterreLinkDown, eval_time: 15m}
+
+  - name: a disk runs out of bytes or inodes; a file system without a limit on inodes does not
+    interval: 1m
+    input_series:
+      - {series: 'parterre_disk_free_bytes{job="parterre", instance="n1"}', values: 14x10}
+      - {series: 'parterre_disk_size_bytes{job="parterre", instance="n1"}', values: 100x10}
+      - {series: 'parterre_disk_free_inodes{job="parterre", instance="n1"}', values: 0x10}
+      - {series: 'parterre_disk_size_inodes{job="parterre", instance="n1"}', values: 0x10}
+      - {series: 'parterre_disk_free_inodes{job="parterre", instance="n2"}', values: 10x10}
+      - {series: 'parterre_disk_size_inodes{job="parterre", instance="n2"}', values: 100x10}
+    alert_rule_test:
+      - alertname: ParterreDiskAlmostFull
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: page, job: parterre, instance: n1}
+            exp_annotations:
+              summary: "n1 has 14% of its disk left"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrediskalmostfull
+      - alertname: ParterreInodesAlmostGone
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {severity: page, job: parterre, instance: n2}
+            exp_annotations:
+              summary: "n2 has 10% of its disk's inodes left"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterreinodesalmostgone
 
   - name: all pods are gone
     interval: 1m
