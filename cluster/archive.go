@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/raftlog/archive"
@@ -32,6 +33,10 @@ func (n *Node) shipLogs() {
 		fatalOnPanic.GoIn(&n.shipping.running, func() { s.Run(ctx) })
 	}
 
+	if n.triesArchive() {
+		fatalOnPanic.GoIn(&n.shipping.running, func() { n.watchArchive(ctx, n.shipping.all[0]) })
+	}
+
 	// Close waits only for n.loops, so one of those goroutines waits for the shippers.
 	fatalOnPanic.GoIn(&n.loops, n.shipping.running.Wait)
 }
@@ -41,6 +46,7 @@ type shipping struct {
 	all     []*archive.Shipper
 	end     context.CancelFunc
 	running sync.WaitGroup
+	trial   atomic.Pointer[trialResult] // the newest; nil = none has ended yet
 }
 
 // shipRestLimit is how long a stopping node waits for the archive. It is short, since a process manager such as systemd

@@ -45,13 +45,14 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	facts := n.cfg.Facts()
 	r.Strict = facts.Strict
 	r.Archive = facts.Archive
+	r.Archives = n.cfg.Archive.Store != nil
 	r.CertificateRenews = facts.CertificateRenews
 	r.CertificateEnds = facts.CertificateEnds
 
 	nodeWarnings := n.warnings()
 	limits := loadWarnings(&n.health.nearLimits)
 	undialledPeers := loadWarnings(&n.health.undialledPeers) // the peers that only old connections still reach
-	r.Warnings = slices.Concat(nodeWarnings, facts.Warnings, limits, undialledPeers)
+	r.Warnings = slices.Concat(nodeWarnings, n.archiveWarnings(now), facts.Warnings, limits, undialledPeers)
 	advice := slices.Concat(facts.Advice, n.distantVoters(now))
 	if address := n.checkAddress(); !address.OK { // behind NAT, a single node may never find itself
 		advice = append(advice, Warning{Check: address.Name, Detail: address.Detail})
@@ -61,7 +62,7 @@ func (n *Node) addFindings(r *report, now time.Time) {
 	} else {
 		r.Notes = advice
 	}
-	r.Notes = slices.Concat(r.Notes, facts.Notes)
+	r.Notes = slices.Concat(r.Notes, facts.Notes, n.trialNotes())
 
 	for _, findings := range [][]Warning{r.Warnings, r.Notes} {
 		for i := range findings {

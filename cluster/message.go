@@ -77,6 +77,8 @@ type report struct {
 	Notes    []Warning `json:"notes,omitempty"`
 	// RoundTripsMillis has the round trips to the peers that this node reaches; nil = its version does not say.
 	RoundTripsMillis map[string]int64 `json:"round_trips_ms,omitzero"`
+	// Archives means that the node has an archive. Versions up to 1.0.0 do not say so.
+	Archives bool `json:"archives,omitempty"`
 	// The remaining fields come from Facts.
 	Strict            bool      `json:"strict,omitempty"`
 	Archive           string    `json:"archive,omitempty"`

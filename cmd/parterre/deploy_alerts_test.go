@@ -99,6 +99,7 @@ func TestDeployAlerts(t *testing.T) {
 		writeFile(t, m.archive(), "no directory")
 	})
 	m.firesNow("ParterreArchiveFails")
+	m.firesNow("ParterreCannotArchive")
 	filler := filepath.Join(m.dir, "n2", "filler")
 	m.fires("ParterreDiskAlmostFull", func() { m.ok(exec.Command("fallocate", "-l", "230M", filler).Run()) })
 	m.ok(os.Remove(filler))

@@ -178,6 +178,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has repeated archive errors: daily snapshots may be missing"
           runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrearchivefails
+      - alert: ParterreCannotArchive
+        expr: parterre_cluster_cannot_archive == 1
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} cannot archive: backups stop while it leads"
+          runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrecannotarchive
       - alert: ParterreArchiveGap
         expr: | # increase() does not see what a node counted before its first scrape
           sum by (job, partition) (increase(parterre_archive_gaps_total[60m]) > 0

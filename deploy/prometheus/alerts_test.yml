@@ -215,6 +215,21 @@ tests:
               summary: "n1 leads partition 0 and has no archive any more"
               runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrearchiveoff
 
+  - name: a follower cannot archive for a moment, and another for good
+    interval: 1m
+    input_series:
+      - {series: 'parterre_cluster_cannot_archive{job="parterre", instance="n1"}', values: 1x3 0x20}
+      - {series: 'parterre_cluster_cannot_archive{job="parterre", instance="n2"}', values: 1x23}
+    alert_rule_test:
+      - {alertname: ParterreCannotArchive, eval_time: 5m}
+      - alertname: ParterreCannotArchive
+        eval_time: 15m
+        exp_alerts:
+          - exp_labels: {severity: ticket, job: parterre, instance: n2}
+            exp_annotations:
+              summary: "n2 cannot archive: backups stop while it leads"
+              runbook_url: https://github.com/parterre/parterre/blob/main/docs/RUNBOOK.md#parterrecannotarchive
+
   - name: a gap that a node counted before its first scrape is told, for an hour
     interval: 1m
     input_series:

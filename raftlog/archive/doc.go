@@ -4,6 +4,7 @@
 // # Objects
 //
 //	<cluster id>/cluster.json                                 Cluster
+//	<cluster id>/trial-<node>-<date>                          only for a moment, see Shipper.Try
 //	<cluster id>/<partition>/log/<last>-<first>-<log time>-<chain after>      a segment
 //	<cluster id>/<partition>/snapshot/<index>-<term>-<log time>               as package raftlog wrote it, zstd
 //

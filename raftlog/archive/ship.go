@@ -79,6 +79,7 @@ type Shipper struct {
 	found            atomic.Uint64 // the newest term in which the archive was seen to be this cluster's
 	foreign          sync.Map      // names of foreign objects that were logged already
 	snapshotInterval time.Duration // 0 = the constant snapshotInterval
+	trialAccess      access        // only Try uses it
 }
 
 // age returns how long ago a log time was; 0 for a time that is ahead.
