@@ -96,6 +96,11 @@ func TestBackupCommandsAgreeWithARestoreAboutKeys(t *testing.T) {
 		create(t, plain, ownKey, cli.ExitFailure, "no restore reads both kinds")
 	})
 
+	t.Run("create does not blame the node for a wrong key file", func(t *testing.T) {
+		wantBackup(t, cli.ExitFailure, "leave --encryption-key-file out",
+			"create", "--archive", newBackupPlace(t).address, "--data", p.Nodes[0].Dir, "--encryption-key-file", ownKey)
+	})
+
 	t.Run("verify needs a copy, or the cluster's id", func(t *testing.T) {
 		place := newBackupPlace(t)
 		create(t, place, place.recoveryFile, cli.ExitOK, "is saved")

@@ -128,7 +128,7 @@ func (c *backupConfig) awaitSnapshots(ctx context.Context, api *client.Client, k
 	for {
 		done, err := c.snapshotsCover(before, keys)
 		if err != nil {
-			return err
+			return cli.Fail(cli.ExitFailure, err) // the node has answered
 		}
 		if done {
 			return nil
@@ -139,7 +139,8 @@ func (c *backupConfig) awaitSnapshots(ctx context.Context, api *client.Client, k
 			return err
 		}
 		if !ctl.Sleep(ctx, snapshotPoll) {
-			return ctx.Err()
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("%s has no snapshot of the current state yet (%w): check that "+
+				"it is the data directory of the node that was asked, or raise --timeout", c.Data, ctx.Err()))
 		}
 	}
 }
