@@ -36,6 +36,8 @@ type Answer struct {
 	Members   []Member `json:"members"`
 	Authority string   `json:"authority"` // the content of the authority's file
 	Shared
+	// CannotArchive means that the answering member has failed its own trial of the archive.
+	CannotArchive bool `json:"cannot_archive,omitempty"`
 	// LocalHost is the new host's own address on the way to the member.
 	LocalHost string `json:"-"`
 }
@@ -51,7 +53,7 @@ type Member struct {
 type Shared struct {
 	// Settings has the settings that differ from their defaults, by the names of their flags.
 	Settings map[string]string `json:"settings,omitempty"`
-	// Environment has the variables with the archive's credentials.
+	// Environment has the variables with which the member reaches its archive.
 	Environment map[string]string `json:"environment,omitempty"`
 	// EncryptionKeys is the content of the encryption-key-file; "" = no encryption.
 	EncryptionKeys string `json:"encryption_keys,omitempty"`

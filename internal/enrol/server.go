@@ -9,6 +9,7 @@ import (
 	"io"
 	"log/slog"
 	"net"
+	"slices"
 	"sync"
 	"time"
 
@@ -106,7 +107,7 @@ func (s *Server) admit(ctx context.Context, node *cluster.Node, q request) (*Ans
 	if err != nil {
 		return nil, err
 	}
-	answer := &Answer{Shared: shared}
+	answer := &Answer{Shared: shared, CannotArchive: cannotArchive(node)}
 	if q.Peer != "" {
 		if answer.Node, err = node.AddLearner(ctx, q.Peer); err != nil {
 			return nil, err
@@ -116,6 +117,12 @@ func (s *Server) admit(ctx context.Context, node *cluster.Node, q request) (*Ans
 		answer.Members = append(answer.Members, Member{Node: m.Node, Peer: m.Peer, State: m.State})
 	}
 	return answer, nil
+}
+
+func cannotArchive(node *cluster.Node) bool {
+	return slices.ContainsFunc(node.Status().Warnings, func(w cluster.Warning) bool {
+		return w.Node == node.Name() && w.Check == cluster.CheckArchiveTrial
+	})
 }
 
 // check refuses a token that has ended, and a host whose node could not run in the cluster.

@@ -1,30 +1,30 @@
 package server
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"os"
-	"regexp"
 	"slices"
 	"strings"
 )
 
-const (
-	accessKeyVariable = "AWS_ACCESS_KEY_ID"
-	secretKeyVariable = "AWS_SECRET_ACCESS_KEY"
-)
+// This file chooses the credentials that a setup tries and then stores: a key, or the machine's role.
+
+// roleAnswer stands in place of a key's id for the machine's role.
+const roleAnswer = "role"
+
+// CredentialsAdvice says how to give a setup a key. Ubuntu's sudo passes variables on only if they are named.
+const CredentialsAdvice = "export " + accessKeyVariable + " and " + secretKeyVariable + ", and run setup with " +
+	"`sudo --preserve-env=" + accessKeyVariable + "," + secretKeyVariable + "`"
 
 var (
-	// credentialVariables are the variables from which an archive takes its credentials. They count only as a set.
-	credentialVariables = []string{
-		accessKeyVariable, secretKeyVariable, "AWS_SESSION_TOKEN", "AWS_ACCESS_KEY", "AWS_SECRET_KEY",
-		"MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY",
-	}
-	// storeVariable matches all variables that matter on the way to an object store.
-	storeVariable = regexp.MustCompile(`^(AWS_|MINIO_|SSL_CERT_)|(?i:_proxy)$`)
-	// fileVariable matches those that name a file which the S3 library sends away, or from which it runs a command.
-	fileVariable = regexp.MustCompile(`^(AWS|MINIO)_.*FILE$`)
+	errNoCredentials = errors.New("the bucket needs credentials: type them in, or " + CredentialsAdvice)
+	errSessionToken  = errors.New("the credentials have an " + sessionTokenVariable + ", so backups would stop when it " +
+		"expires. Unset that variable, and give a key that does not expire: " + CredentialsAdvice + ". For this " +
+		"machine's role, run `sudo " + accessKeyVariable + "=" + roleAnswer + " parterre setup …`")
 )
 
 // isCredential reports whether an entry of the environment is one of the archive's credentials.
@@ -33,65 +33,134 @@ func isCredential(entry string) bool {
 	return slices.Contains(credentialVariables, name)
 }
 
-func hasCredentials() bool {
-	return slices.ContainsFunc(credentialVariables, func(name string) bool { return os.Getenv(name) != "" })
+func hasCredentials() bool { return slices.ContainsFunc(credentialVariables, hasOwn) }
+
+// keyID returns the id of the key that this process has, or "".
+func keyID() (id string) {
+	for _, name := range keyIDVariables {
+		id = cmp.Or(id, os.Getenv(name))
+	}
+	return id
 }
 
-// LoadCredentials gives this process the variables with which the node reaches its archive. Its own variables win.
-func LoadCredentials() error {
-	stored, err := ReadVariables(Environment)
-	if err != nil {
+func isBucket(address string) bool { return strings.HasPrefix(address, "s3://") }
+
+// FindCredentials chooses the variables for a backup address, and gives them to this process. The shell's variables win
+// over the node's. Unless the shell has credentials, a terminal is asked for them. A script is asked only if the node
+// has no key, since its input may be meant for something else.
+func (p Prompt) FindCredentials(ctx context.Context, address string) error {
+	if !isBucket(address) {
+		return nil
+	}
+
+	areGiven := hasCredentials()
+	if err := checkAuthorities(); err != nil {
 		return err
 	}
-
-	hasOwn := hasCredentials()
-	for name, value := range stored {
-		isReplaced := os.Getenv(name) != "" || hasOwn && slices.Contains(credentialVariables, name)
-		if storeVariable.MatchString(name) && !fileVariable.MatchString(name) && !isReplaced {
-			err = errors.Join(err, os.Setenv(name, value))
-		}
-	}
-
-	// Root's ~/.aws/credentials would pass a trial, but the node cannot read that file.
-	return errors.Join(err, os.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull))
-}
-
-// FindCredentials gives this process the credentials for a backup address. It asks for them if neither the process nor
-// the node has any.
-func (p Prompt) FindCredentials(ctx context.Context, address string) error {
 	if err := LoadCredentials(); err != nil {
 		return err
 	}
-	if !strings.HasPrefix(address, "s3://") {
-		return nil
+
+	if !areGiven && (isTerminal() || !hasCredentials()) {
+		if err := p.askForCredentials(ctx); err != nil {
+			return err
+		}
 	}
-	missing := fmt.Errorf("the bucket needs credentials: type them in, or export %s and %s, and use sudo -E",
-		accessKeyVariable, secretKeyVariable)
-	if (os.Getenv(accessKeyVariable) == "") != (os.Getenv(secretKeyVariable) == "") {
-		return missing
-	}
-	if hasCredentials() {
-		return nil
-	}
-	id := p.Ask(ctx, `The bucket's access key ID, or "role" for this machine's role: `)
-	switch id {
-	case "role":
-		return nil
-	case "":
-		return missing
-	}
-	secret := p.AskSecret(ctx, "Its secret access key: ")
-	if secret == "" {
-		return missing
-	}
-	return errors.Join(os.Setenv(accessKeyVariable, id), os.Setenv(secretKeyVariable, secret))
+	return p.settleCredentials()
 }
 
-// SaveCredentials gives the node's service the credentials of this process, in place of its former credentials.
-func SaveCredentials() error {
-	values := map[string]string{}
-	for _, name := range credentialVariables {
-		values[name] = os.Getenv(name)
+// InheritCredentials works like FindCredentials for a host that joins a cluster. It asks nothing, and takes from a
+// member's variables what neither the shell nor the host has.
+func (p Prompt) InheritCredentials(address string, ofMember map[string]string) error {
+	if !isBucket(address) || areChosen() { // a restore with a token has chosen already
+		return nil
 	}
-	return SetVariables(Environment, values)
+
+	if err := checkAuthorities(); err != nil {
+		return err
+	}
+	if err := LoadCredentials(); err != nil {
+		return err
+	}
+
+	usable := maps.Clone(ofMember)
+	maps.DeleteFunc(usable, func(name, value string) bool {
+		return slices.Contains(authorityVariables, name) && checkNodeReads(value) != nil // this host may need none
+	})
+	if err := inherit(usable); err != nil {
+		return err
+	}
+	return p.settleCredentials()
+}
+
+// askForCredentials replaces the credentials of this process by the operator's answer. An empty answer keeps what the
+// node uses.
+func (p Prompt) askForCredentials(ctx context.Context) error {
+	question := `The bucket's access key ID, or "role" for this machine's role`
+	present := presentCredentials()
+	if present != "" {
+		question += " (Enter keeps " + present + ")"
+	}
+
+	id := p.Ask(ctx, question+": ")
+	switch {
+	case id == "" && present == "":
+		return errNoCredentials
+	case id == "":
+		return nil
+	case id == roleAnswer:
+		return unset(credentialVariables...)
+	}
+
+	secret := p.AskSecret(ctx, "Its secret access key: ")
+	if secret == "" {
+		return errNoCredentials
+	}
+	return errors.Join(unset(credentialVariables...),
+		os.Setenv(accessKeyVariable, id), os.Setenv(secretKeyVariable, secret))
+}
+
+// presentCredentials returns the id of the node's key, roleAnswer if the node has a bucket but no key, or "".
+func presentCredentials() string {
+	settings, _ := ReadSettings(NodeSettings) // a host without settings has no bucket
+	if isBucket(settings["archive"]) {
+		return cmp.Or(keyID(), roleAnswer)
+	}
+	return keyID()
+}
+
+// settleCredentials returns an error unless the credentials of this process can be stored. It makes the variables
+// final, and prints which are in use.
+func (p Prompt) settleCredentials() error {
+	if os.Getenv(accessKeyVariable) == roleAnswer {
+		if err := unset(credentialVariables...); err != nil {
+			return err
+		}
+	}
+	if hasOwn(sessionTokenVariable) {
+		return errSessionToken
+	}
+	if hasOwn(accessKeyVariable) != hasOwn(secretKeyVariable) {
+		return errNoCredentials
+	}
+
+	fmt.Fprintf(p.Out, "Using %s for the bucket.\n", describeVariables())
+	return fixVariables()
+}
+
+// describeVariables names the key of this process, and its other variables. It shows no value of those, since a
+// proxy's URL may have a password.
+func describeVariables() string {
+	description := "this machine's role"
+	if id := keyID(); id != "" {
+		description = "the key " + id
+	}
+
+	others := slices.DeleteFunc(slices.Sorted(maps.Keys(StoreVariables())), func(name string) bool {
+		return slices.Contains(credentialVariables, name) || slices.Contains(roleVariables, name)
+	})
+	if len(others) == 0 {
+		return description
+	}
+	return description + " and " + strings.Join(others, ", ")
 }

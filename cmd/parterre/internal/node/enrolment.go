@@ -53,7 +53,7 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 	s := enrol.Shared{Settings: settings, Files: map[string]string{}, HTTPNames: c.HTTPNames}
 	if strings.HasPrefix(c.Archive, "s3:") {
-		s.Environment = bucketVariables(os.Environ())
+		s.Environment = server.StoreVariables() // only root reads the service's file of variables
 	}
 
 	if c.EncryptionKeyFile != "" {
@@ -80,17 +80,4 @@ func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 	}
 	s.Files[recoveryPublicFile] = string(publicKey)
 	return s, nil
-}
-
-// bucketVariables returns the variables that hold a bucket's credentials. They come from the node's own process, since
-// only root reads the service's file of variables.
-func bucketVariables(environ []string) map[string]string {
-	variables := map[string]string{}
-	for _, variable := range environ {
-		if strings.HasPrefix(variable, "AWS_") || strings.HasPrefix(variable, "MINIO_") {
-			name, value, _ := strings.Cut(variable, "=")
-			variables[name] = value
-		}
-	}
-	return variables
 }

@@ -123,18 +123,13 @@ func (a backupAddress) open() (offsite.Place, error) {
 	return offsite.Place{Store: store}, err
 }
 
-// explain adds the address and the remedy to an error of its store.
-func (a backupAddress) explain(err error) error {
-	switch {
-	case err == nil:
+// saveCredentials gives the node's service the variables with which this process reaches the address, if that is a
+// bucket.
+func (a backupAddress) saveCredentials() error {
+	if !a.isSet() || a.directory() != "" {
 		return nil
-	case a.directory() != "":
-		return fmt.Errorf("%s fails: %w\nCheck that it is mounted and has room, and that root and the node can write to "+
-			"it: sudo chown -R %s: %[1]q", a.directory(), err, server.NodeUser)
 	}
-	return fmt.Errorf("%s fails: %w\nCheck that the bucket exists, the address's endpoint and region, and that the "+
-		"credentials may list, read, write and delete objects. To give others, export AWS_ACCESS_KEY_ID and "+
-		"AWS_SECRET_ACCESS_KEY, and run setup with sudo -E", a, err)
+	return server.SaveCredentials()
 }
 
 // checkDirectory returns an error if the address is a directory that would be lost with the data.

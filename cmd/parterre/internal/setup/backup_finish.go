@@ -81,6 +81,9 @@ func (s *setupRun) beginSending(ctx context.Context, address backupAddress) erro
 		return err
 	}
 
+	if err := s.awaitTrial(ctx); err != nil {
+		return err
+	}
 	members, err := s.readMembership(ctx)
 	if err != nil {
 		return err
@@ -100,8 +103,10 @@ func (s *setupRun) beginSending(ctx context.Context, address backupAddress) erro
 		return fmt.Errorf("the copy %s would not open the archive: %w", sent.name, err)
 	}
 
-	fmt.Fprintf(s.out, "Backups go to %s. A copy of this server is there, and is renewed every hour.\n", address)
+	fmt.Fprintf(s.out, "Backups go to %s. This host's node has written and read there.\n", address)
+	fmt.Fprintln(s.out, "A copy of this server is there, and is renewed every hour.")
 	fmt.Fprint(s.out, checkResult)
+	s.printUncheckedHosts(members)
 	return nil
 }
 

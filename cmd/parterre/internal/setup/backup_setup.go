@@ -231,15 +231,13 @@ func (s *setupRun) isArchiveHealthy(ctx context.Context) bool {
 			return false
 		}
 	}
-	return true
+	return s.checkTrial(ctx) == nil
 }
 
 // useArchive gives the node an archive, and the means to write to it.
 func (s *setupRun) useArchive(ctx context.Context, address backupAddress, encrypts bool) error {
-	if address.isSet() && address.directory() == "" { // only an address that is no directory has credentials
-		if err := server.SaveCredentials(); err != nil {
-			return err
-		}
+	if err := address.saveCredentials(); err != nil {
+		return err
 	}
 	if err := allowWriting(ctx, address); err != nil {
 		return err

@@ -18,7 +18,9 @@
 // server sends an hourly copy of its settings and shop (package offsite). The recovery key opens both.
 //
 //	backup.go           the command `backup`; backup_create.go, backup_list.go and backup_verify.go have its work
-//	backup_address.go   reads and checks an address
+//	backup_address.go   reads and checks an address; backup_advice.go has the remedies
+//	backup_join.go      checks the cluster's address on a host that joins
+//	backup_trial.go     waits until the node itself has tried the address
 //	backup_setup.go     `setup --backup`, with backup_flags.go and backup_finish.go
 //	backup_send.go      `backup send`, the hourly copy
 //	backup_fence.go     keeps a server from starting once a restore has replaced it

@@ -58,6 +58,9 @@ func (s *setupRun) planJoining(ctx context.Context) (setupWork, error) {
 	if err := s.checkPorts(ctx); err != nil {
 		return nil, err
 	}
+	if err := s.checkClusterBackup(ctx, answer); err != nil {
+		return nil, err
+	}
 
 	// This step comes last, since it changes the cluster: the host becomes a learner, a member without a vote. Only the
 	// peer address of its settings is needed, so ownSettings gets "" as the node's name.
@@ -153,9 +156,10 @@ func (s *setupRun) join(ctx context.Context, answer *enrol.Answer) error {
 		return err
 	}
 
-	authorityErr := s.writeAuthority(signer)
-	environmentErr := addEnvironment(answer.Environment)
-	if err := errors.Join(authorityErr, environmentErr); err != nil {
+	if err := s.writeAuthority(signer); err != nil {
+		return err
+	}
+	if err := backupAddress(answer.Settings["archive"]).saveCredentials(); err != nil {
 		return err
 	}
 
@@ -183,19 +187,4 @@ func (s *setupRun) join(ctx context.Context, answer *enrol.Answer) error {
 	}
 
 	return s.resume(ctx)
-}
-
-// addEnvironment gives the node's service the cluster's variables. The host's own values stay.
-func addEnvironment(variables map[string]string) error {
-	own, err := server.ReadVariables(server.Environment)
-	if err != nil {
-		return err
-	}
-
-	added := maps.Clone(variables)
-	maps.DeleteFunc(added, func(name, _ string) bool { return own[name] != "" })
-	if len(added) == 0 {
-		return nil
-	}
-	return server.SetVariables(server.Environment, added)
 }

@@ -27,6 +27,8 @@ const maxLearnerWait = 10 * time.Second
 // membership sorts the cluster's members into voters, learners that have caught up with the log, and learners that are
 // behind. It leaves out gateways and leaving members, which will never vote.
 type membership struct {
+	unproven []string // the learners that count as behind until they have shown that they can archive
+
 	voters, caughtUp, behind []client.Member
 	isChanging               bool // a member is being promoted
 
@@ -81,12 +83,15 @@ func (s *setupRun) readMembership(ctx context.Context) (membership, error) {
 	if err != nil {
 		return membership{}, err
 	}
-	return membershipOf(list.Members), nil
+	return s.withoutUnproven(ctx, membershipOf(list.Members))
 }
 
 // resume starts a node that already has its files, and then does the last steps of the setup.
 func (s *setupRun) resume(ctx context.Context) error {
 	if err := s.startNode(ctx); err != nil {
+		return err
+	}
+	if err := s.awaitTrialBeforeVoting(ctx); err != nil {
 		return err
 	}
 	return s.finishMembership(ctx)
@@ -247,7 +252,9 @@ func (ms membership) describeProblems() (lines string) {
 		}
 	}
 	for _, m := range ms.behind {
-		if m.Reachable && ms.canGrowWithAllLearners() {
+		if slices.Contains(ms.unproven, m.Node) {
+			lines += m.Node + " gets no vote until it can archive: `parterre status` says more.\n"
+		} else if m.Reachable && ms.canGrowWithAllLearners() {
 			lines += m.Node + " is still catching up. If its setup has stopped, repeat it there.\n"
 		}
 	}

@@ -1,0 +1,72 @@
+package server
+
+import (
+	"errors"
+	"maps"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// useShell gives this process exactly these of the variables that a setup reads or changes, until the test ends.
+func useShell(t *testing.T, assignments string) {
+	for _, name := range slices.Concat(slices.Concat(storeVariables...), roleFileVariables, []string{chosenVariable}) {
+		t.Setenv(name, "")
+		if err := os.Unsetenv(name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for name, value := range variablesOf(assignments) {
+		t.Setenv(name, value)
+	}
+}
+
+func variablesOf(assignments string) map[string]string {
+	values := map[string]string{}
+	for assignment := range strings.FieldsSeq(assignments) {
+		name, value, _ := strings.Cut(assignment, "=")
+		values[name] = value
+	}
+	return values
+}
+
+func TestAHostInheritsOnlyWhatItHasNotDecided(t *testing.T) {
+	const key, minioKey = "AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b ", "MINIO_ROOT_USER=c MINIO_ROOT_PASSWORD=d "
+	for shell, want := range map[string]string{
+		"":                       key + "HTTPS_PROXY=member",
+		"AWS_ACCESS_KEY_ID=":     key + "HTTPS_PROXY=member",
+		minioKey:                 minioKey + "HTTPS_PROXY=member",
+		"https_proxy=own":        key + "https_proxy=own",
+		"HTTPS_PROXY=":           key,
+		"no_proxy=x AWS_PAGER=y": key + "HTTPS_PROXY=member no_proxy=x",
+	} {
+		t.Run(shell, func(t *testing.T) {
+			useShell(t, shell)
+			err := inherit(variablesOf(key + "HTTPS_PROXY=member LD_PRELOAD=anything"))
+			if got := StoreVariables(); err != nil || !maps.Equal(got, variablesOf(want)) {
+				t.Errorf("got %v, %v", got, err)
+			}
+		})
+	}
+}
+
+func TestOnlyLastingCredentialsAreStored(t *testing.T) {
+	const key = "AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=hidden "
+	for shell, want := range map[string]struct {
+		printed string
+		err     error
+	}{
+		key + "HTTPS_PROXY=http://me:hidden@proxy":   {printed: "the key a and HTTPS_PROXY for"},
+		"AWS_ACCESS_KEY_ID=role AWS_SESSION_TOKEN=t": {printed: "this machine's role for"},
+		key + "AWS_SESSION_TOKEN=t":                  {err: errSessionToken},
+		"AWS_ACCESS_KEY_ID=a":                        {err: errNoCredentials},
+	} {
+		useShell(t, shell)
+		var out strings.Builder
+		err := Prompt{Out: &out}.settleCredentials()
+		if !errors.Is(err, want.err) || !strings.Contains(out.String(), want.printed) {
+			t.Errorf("%s: printed %q, %v", shell, &out, err)
+		}
+	}
+}
