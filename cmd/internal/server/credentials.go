@@ -66,6 +66,9 @@ func (p Prompt) FindCredentials(ctx context.Context, address string) error {
 			return err
 		}
 	}
+	if err := checkKeyFits(address); err != nil {
+		return err
+	}
 	return p.settleCredentials()
 }
 

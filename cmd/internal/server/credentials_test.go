@@ -70,3 +70,16 @@ func TestOnlyLastingCredentialsAreStored(t *testing.T) {
 		}
 	}
 }
+
+func TestATrialReadsNoneOfRootsFilesForAmazon(t *testing.T) {
+	useShell(t, "AWS_CONFIG_FILE=config AWS_SHARED_CREDENTIALS_FILE=credentials")
+	if err := LoadCredentials(); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, name := range []string{"AWS_CONFIG_FILE", "AWS_SHARED_CREDENTIALS_FILE"} {
+		if file := os.Getenv(name); file != os.DevNull {
+			t.Errorf("%s is %s", name, file)
+		}
+	}
+}

@@ -107,8 +107,9 @@ func LoadCredentials() error {
 		return err
 	}
 
-	// Root's ~/.aws/credentials would pass a trial, but the node cannot read that file.
-	return errors.Join(inherit(stored), os.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull))
+	// A key or a region in root's ~/.aws would pass a trial, but the node cannot read those files.
+	return errors.Join(inherit(stored),
+		os.Setenv("AWS_SHARED_CREDENTIALS_FILE", os.DevNull), os.Setenv("AWS_CONFIG_FILE", os.DevNull))
 }
 
 // fixVariables makes the variables of this process final. It also drops the roles that need a file, which the hourly

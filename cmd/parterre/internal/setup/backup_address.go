@@ -14,6 +14,7 @@ import (
 	"syscall"
 
 	"filippo.io/age"
+	"github.com/minio/minio-go/v7/pkg/s3utils"
 
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
@@ -77,11 +78,12 @@ func (a backupAddress) canonical() string {
 	return u.Host + "/" + strings.Trim(u.Path, "/") + "?" + canonicalEndpoint(u.Query().Get("endpoint"))
 }
 
-// canonicalEndpoint returns an endpoint's host and port, or "" for Amazon.
+// canonicalEndpoint returns an endpoint's host, with its port unless that is a default, or "" for Amazon.
 func canonicalEndpoint(endpoint string) string {
 	host := strings.TrimSuffix(strings.ToLower(endpoint), "/")
 	host = host[strings.LastIndexAny(host, "/@")+1:] // drops a scheme and credentials
-	if host == "s3.amazonaws.com" {
+	host = strings.TrimSuffix(strings.TrimSuffix(host, ":443"), ":80")
+	if s3utils.IsAmazonEndpoint(url.URL{Host: host}) {
 		return ""
 	}
 	return host

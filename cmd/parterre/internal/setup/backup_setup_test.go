@@ -51,13 +51,18 @@ func TestCopiesAreKeptForTheNodesDays(t *testing.T) {
 
 func TestABackupAddressHasSeveralSpellings(t *testing.T) {
 	for pair, want := range map[[2]backupAddress]bool{
-		{"file:///mnt/our nas/", "file:///mnt/our%20nas"}:        true,
-		{"s3://b/t/?region=r&endpoint=e", "s3://b/t?endpoint=e"}: true,
-		{"s3://b/t?endpoint=e", "s3://b/t?endpoint=f"}:           false,
-		{"s3://b/t", "s3://b/t?endpoint=s3.amazonaws.com"}:       true,
-		{"s3://b?endpoint=e:9", "s3://b?endpoint=http://e:9/"}:   true,
-		{"s3://b/t", "s3://b/u"}:                                 false,
-		{"file:///mnt/nas", ""}:                                  false,
+		{"file:///mnt/our nas/", "file:///mnt/our%20nas"}:           true,
+		{"s3://b/t/?region=r&endpoint=e", "s3://b/t?endpoint=e"}:    true,
+		{"s3://b/t?endpoint=e", "s3://b/t?endpoint=f"}:              false,
+		{"s3://b/t", "s3://b/t?endpoint=s3.amazonaws.com"}:          true,
+		{"s3://b?endpoint=e:9", "s3://b?endpoint=http://e:9/"}:      true,
+		{"s3://b", "s3://b?endpoint=s3.eu-central-1.amazonaws.com"}: true,
+		{"s3://b", "s3://b?endpoint=s3.amazonaws.com:443"}:          true,
+		{"s3://b?endpoint=e", "s3://b?endpoint=https://e:443/"}:     true,
+		{"s3://b?endpoint=http://e", "s3://b?endpoint=http://e:80"}: true,
+		{"s3://b?endpoint=e", "s3://b?endpoint=e:9443"}:             false,
+		{"s3://b/t", "s3://b/u"}:                                    false,
+		{"file:///mnt/nas", ""}:                                     false,
 	} {
 		if pair[0].isSameAs(pair[1]) != want {
 			t.Errorf("%q: want %t", pair, want)
