@@ -20,7 +20,7 @@ import (
 // lastStep is a way in which a cluster can be one step from stopping.
 type lastStep struct {
 	name  string
-	alone bool // one node shows it, and that node has a certificate of the operator's and an archive
+	alone bool // one node shows it, and that node has a certificate of the operator's
 	cause func(*endangered)
 	// On each of the nodes in askedAt, `status` must print all texts of says, and never the text neverSays.
 	askedAt, neverSays string
@@ -105,6 +105,14 @@ var lastSteps = []lastStep{
 		askedAt: "n1", says: []string{"n1: archive: nothing was archived"},
 	},
 	{
+		name: "a follower could not archive as leader", cause: (*endangered).breakTheArchive,
+		askedAt: "n1 n2 n3", says: []string{"archive_trial: it cannot use its archive, so backups stop while it leads"},
+	},
+	{
+		name: "a voter has no archive", cause: (*endangered).dropAnArchive,
+		askedAt: "n1 n2 n3", says: []string{"n3: backup: it has no archive"},
+	},
+	{
 		name: "a lasting limit is nearly reached", alone: true, cause: (*endangered).makeLargeKeys,
 		askedAt: "n1", says: []string{"n1: limit: the cluster has", "api_key_bytes: revoke unused keys"},
 	},
@@ -135,18 +143,22 @@ func TestStatusNamesEachWayToBeOneStepFromStopping(t *testing.T) {
 type endangered struct {
 	*processes
 	t   *testing.T
-	dir string // has the files of faults, the certificate and the archive
+	dir string // has the settings, the files of faults, the certificate and the archive
 	ca  *testcert.Authority
 	key string // an operator's key, if one was made
 }
 
 func startEndangered(t *testing.T, alone bool) *endangered {
 	e := &endangered{t: t, dir: t.TempDir()}
+	e.ok(os.Mkdir(e.dir+"/archive", 0o700))
+	for _, node := range []string{"n1", "n2", "n3"} {
+		writeFile(t, e.dir+"/"+node+".yaml", "archive: file://"+e.dir+"/archive\narchive-interval: 200ms\n")
+	}
+
 	if alone {
 		e.ca = testcert.NewAuthorityFor(t, 365*24*time.Hour)
 		e.ca.Issue(t, e.dir, "n1", 90*24*time.Hour)
-		e.ok(os.Mkdir(e.dir+"/archive", 0o700))
-		e.processes = startNodes(t, 1, "--archive", "file://"+e.dir+"/archive", "--archive-interval", "1s",
+		e.processes = startNodes(t, 1, "--config", e.dir+"/n1.yaml",
 			"--peer-cert", e.dir+"/n1.crt", "--peer-key", e.dir+"/n1.key", "--peer-ca", file(t, e.ca.PEM()))
 		return e
 	}
@@ -155,7 +167,7 @@ func startEndangered(t *testing.T, alone bool) *endangered {
 	e.processes = startNodesWith(t, 3, func(node string) []string {
 		own := filepath.Join(e.dir, node)
 		return []string{
-			"--authority", authority, "--http-plain", "--archive", "none", "--log-store", "bolt",
+			"--authority", authority, "--http-plain", "--config", own + ".yaml", "--log-store", "bolt",
 			"--fault-disk", own + ".disk", "--fault-clock", own + ".clock",
 		}
 	})
@@ -282,6 +294,11 @@ func (e *endangered) breakTheArchive() {
 		return errors.Join(os.RemoveAll(e.dir+"/archive"), os.WriteFile(e.dir+"/archive", nil, 0o600))
 	})
 	e.makeEvent(e.t, "opening", 10)
+}
+
+func (e *endangered) dropAnArchive() {
+	writeFile(e.t, e.dir+"/n3.yaml", "archive: none\n")
+	e.ok(e.kill("n3").Start())
 }
 
 func (e *endangered) makeLargeKeys() {
