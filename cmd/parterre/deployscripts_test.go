@@ -67,6 +67,8 @@ func TestAnInstallationSaysThatARemovalHasTakenTheSettings(t *testing.T) {
 		remove + reinstall:          "To found a cluster",
 		own + "touch authority.pem": "To start this host's node again",
 		own + remove + "touch shop.yaml; script postinstall.sh configure; test ! -e *.saved": "shop again",
+		own + remove + "rm parterre.yaml": "parterre.yaml.saved /",
+		own + remove + ": >parterre.yaml; script postinstall.sh configure; grep own *.saved": "s3://own",
 		own + remove + reinstall: "parterre.yaml.saved /",
 		own + remove + reinstall + "; " + remove + "grep own *.saved": "parterre.yaml.saved /",
 		"touch parterre.yaml.rpmsave shop.yaml":                       "parterre.yaml.rpmsave /",

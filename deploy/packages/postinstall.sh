@@ -16,8 +16,9 @@ start_timer() {
   fi
 }
 
-# are_settings_packaged succeeds if nobody has changed the node's settings.
-are_settings_packaged() {
+# lacks_own_settings succeeds if the node's settings are the package's, or missing: dpkg restores no deleted file.
+lacks_own_settings() {
+  [ -e "$settings/parterre.yaml" ] || return 0
   [ "$(cat "$settings/parterre.yaml")" = "$(cat "${DPKG_ROOT:-}/usr/share/parterre/parterre.yaml")" ]
 }
 
@@ -36,11 +37,14 @@ report_lost_settings() {
 
 # advise prints the next step after a first installation.
 advise() {
-  if are_settings_packaged && report_lost_settings; then
+  if lacks_own_settings && report_lost_settings; then
     echo "Only then enable and start the services."
     return
   fi
-  rm -f "$settings/parterre.yaml.saved" # the settings are in place, so this copy would grow stale
+  saved="$settings/parterre.yaml.saved"
+  if [ -e "$saved" ] && [ "$(cat "$saved")" = "$(cat "$settings/parterre.yaml")" ]; then
+    rm -f "$saved" # the settings are in place, so this copy would grow stale
+  fi
 
   if [ -e "$settings/shop.yaml" ]; then
     echo "To start this server's shop again, run: sudo systemctl enable --now parterre parterre-shop"
