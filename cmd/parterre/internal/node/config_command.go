@@ -73,6 +73,8 @@ func (c *Config) print(_ *pflag.FlagSet, std cli.Streams) error {
 // check prints the warnings about the settings, and returns their errors.
 func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 	file := cmp.Or(f.Lookup("config").Value.String(), os.Getenv(EnvName("config")))
+	hasOverrides := ServiceHasOverrides() // only root may read the service's variables
+
 	var warnings []string
 	// If root checks the service's settings, the checks run with the rights of the service's user. So they find the
 	// files that the node could not read.
@@ -83,7 +85,11 @@ func (c *Config) check(f *pflag.FlagSet, std cli.Streams) error {
 			fmt.Fprintln(std.Err, "parterre: warning:", warning)
 		}
 
-		if err := errors.Join(c.CheckNotLost(file), c.Validate(), c.checkOwnAddresses(file)); err != nil {
+		var lost error
+		if !hasOverrides {
+			lost = c.CheckNotLost(file)
+		}
+		if err := errors.Join(lost, c.Validate(), c.checkOwnAddresses(file)); err != nil {
 			return err
 		}
 		return c.tryArchive()

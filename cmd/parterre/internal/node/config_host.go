@@ -3,8 +3,10 @@ package node
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"regexp"
 
 	"github.com/parterre/parterre/cluster"
 	"github.com/parterre/parterre/cmd/internal/server"
@@ -17,7 +19,10 @@ import (
 // CheckNotLost returns an error if file has the package's own settings, although the host's node has had others. The
 // node would start on loopback, without TLS and without its archive, and would look healthy.
 func (c *Config) CheckNotLost(file string) error {
-	if !isServiceFile(file) || !c.isAsPackaged() || exists(besideServiceConfig(server.UnfinishedSetup)) {
+	if !isServiceFile(file) || exists(besideServiceConfig(server.UnfinishedSetup)) {
+		return nil
+	}
+	if !hasPackagedSettings(file) || !c.isAsPackaged() {
 		return nil
 	}
 	sign := c.signOfOtherSettings()
@@ -34,10 +39,42 @@ func (c *Config) CheckNotLost(file string) error {
 		file, sign, remedy)
 }
 
-// isAsPackaged reports whether the node is on loopback, and lacks all that a setup or a cluster's operator would set.
+// packagedSettings are those of deploy/systemd/parterre.yaml.
+var packagedSettings = server.Settings{
+	"node": "n1", "data": serviceData, "http": "127.0.0.1:8080", "peer": "127.0.0.1:7080", "admin": "127.0.0.1:9080",
+}
+
+// hasPackagedSettings reports whether a file has the package's settings, and no others.
+func hasPackagedSettings(file string) bool {
+	settings, err := server.ReadSettings(file)
+	return err == nil && maps.Equal(settings, packagedSettings)
+}
+
+// isAsPackaged reports whether no variable or flag has given the node other addresses, data, keys or backups. Others,
+// such as the log's level, outlive a removal without showing that the node is meant to run like this.
 func (c *Config) isAsPackaged() bool {
-	setByOperator := cmp.Or(c.Authority, c.PeerCert, c.Cluster, c.Join, c.Advertise, c.Archive, c.TrustedProxies)
-	return setByOperator == "" && endpointOf(c.Peer).isLoopback()
+	setByOperator := cmp.Or(c.Authority, c.PeerCert, c.Cluster, c.Join, c.Advertise, c.Archive, c.TrustedProxies,
+		c.HTTPCert, c.EncryptionKeyFile)
+	hasPackagedAddresses := c.HTTP == packagedSettings["http"] && c.Peer == packagedSettings["peer"]
+	return setByOperator == "" && hasPackagedAddresses && c.Data == serviceData
+}
+
+// overridingLine matches the lines of the service's files that may set what isAsPackaged looks at.
+var overridingLine = regexp.MustCompile(`(?m)^[^#\n]*\b(ExecStart|EnvironmentFile|PARTERRE_(AUTHORITY|PEER_CERT|` +
+	`CLUSTER|JOIN|ADVERTISE|ARCHIVE|TRUSTED_PROXIES|HTTP_CERT|ENCRYPTION_KEY_FILE|HTTP|PEER|DATA))=`)
+
+// ServiceHasOverrides reports whether systemd may give the service settings that its file lacks. Then only the service
+// itself can tell whether its settings are lost.
+func ServiceHasOverrides() bool {
+	const ownUnit = "/etc/systemd/system/" + server.NodeUnit
+	dropIns, _ := filepath.Glob(ownUnit + ".d/*.conf") // the pattern is valid
+	for _, file := range append(dropIns, ownUnit, besideServiceConfig(server.Environment)) {
+		text, _ := os.ReadFile(file) // a missing file sets nothing
+		if overridingLine.Match(text) {
+			return true
+		}
+	}
+	return false
 }
 
 // signOfOtherSettings returns what shows that this host's node has had other settings than the package's, or "".

@@ -1,6 +1,7 @@
 package node
 
 import (
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -8,14 +9,24 @@ import (
 	"github.com/parterre/parterre/cmd/cli"
 )
 
-// installService gives the service settings in a directory of their own, and returns that directory.
-func installService(t *testing.T, settings string) (dir string) {
+// packagedWith returns the package's settings, in which a line is changed or added.
+func packagedWith(t *testing.T, line string) string {
+	text, err := os.ReadFile("../../../../deploy/systemd/parterre.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	name, _, _ := strings.Cut(line, ":")
+	return strings.Replace(string(text), "\n"+name+":", "\n#", 1) + line + "\n"
+}
+
+// installService gives the service packagedWith(line) in a directory of its own, and returns that directory.
+func installService(t *testing.T, line string) (dir string) {
 	before := ServiceConfig
 	t.Cleanup(func() { ServiceConfig = before })
 
 	dir = t.TempDir()
 	ServiceConfig = filepath.Join(dir, "parterre.yaml")
-	writeFile(t, ServiceConfig, "node: n1\ndata: "+t.TempDir()+"\n"+settings)
+	writeFile(t, ServiceConfig, packagedWith(t, line))
 	return dir
 }
 
@@ -25,7 +36,11 @@ func TestTheServiceRefusesSettingsThatARemovalHasReplaced(t *testing.T) {
 	for _, c := range []struct{ settings, files, refusal string }{
 		{"", "", ""},
 		{"", "authority.pem", "hourly copy"},
-		{"drain-delay: 0s", "authority.pem", "hourly copy"},
+		{"drain-delay: 0s", "parterre.yaml.rpmsave", ""},
+		{"http: 0.0.0.0:8080", "parterre.yaml.rpmsave", ""},
+		{"http-cert: /etc/parterre/n1.crt", "parterre.yaml.rpmsave", ""},
+		{"data: /srv/parterre", "parterre.yaml.rpmsave", ""},
+		{"encryption-key-file: /etc/parterre/key", "parterre.yaml.rpmsave", ""},
 		{"", "parterre.yaml.rpmsave", "parterre.yaml.rpmsave /"},
 		{"", "authority.pem parterre.yaml.rpmsave parterre.yaml.saved", "parterre.yaml.saved /"},
 		{"", "authority.pem node-setup-is-unfinished", ""},
@@ -36,7 +51,7 @@ func TestTheServiceRefusesSettingsThatARemovalHasReplaced(t *testing.T) {
 		for name := range strings.FieldsSeq(c.files) {
 			writeFile(t, filepath.Join(dir, name), "")
 		}
-		settings, err := resolved(t, c.settings, nil)
+		settings, err := resolved(t, packagedWith(t, c.settings), nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -47,6 +62,32 @@ func TestTheServiceRefusesSettingsThatARemovalHasReplaced(t *testing.T) {
 		}
 		if err := settings.CheckNotLost(file(t, c.settings)); err != nil {
 			t.Errorf("a node that is not the service: %v", err)
+		}
+	}
+}
+
+func TestOnlyVariablesThatMakeAnotherNodeCountAsItsSettings(t *testing.T) {
+	dir := installService(t, "")
+	writeFile(t, dir+"/authority.pem", "")
+	for variable, counts := range map[string]bool{
+		"PARTERRE_HTTP=0.0.0.0:8080":  true,
+		"PARTERRE_DATA=/srv/parterre": true,
+		"PARTERRE_PEER_CERT=/n1.crt":  true,
+		"PARTERRE_LOG_LEVEL=debug":    false,
+		"AWS_ACCESS_KEY_ID=id":        false,
+	} {
+		writeFile(t, dir+"/environment", variable+"\n")
+		if ServiceHasOverrides() != counts {
+			t.Errorf("%s: want an override: %t", variable, counts)
+		}
+
+		name, value, _ := strings.Cut(variable, "=")
+		c, err := resolved(t, packagedWith(t, ""), map[string]string{name: value})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if err := c.CheckNotLost(ServiceConfig); (err == nil) != counts {
+			t.Errorf("%s: %v", variable, err)
 		}
 	}
 }

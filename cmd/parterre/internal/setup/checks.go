@@ -44,7 +44,7 @@ func (s *setupRun) readHost() (err error) {
 	}
 
 	// A host without a node's data or authority may begin anew, and a restore brings settings with it.
-	if s.restoreFrom == "" && (s.hasData() || server.Exists(server.Authority)) {
+	if s.restoreFrom == "" && (s.hasData() || server.Exists(server.Authority)) && !node.ServiceHasOverrides() {
 		if err := service.CheckNotLost(server.NodeSettings); err != nil {
 			return fmt.Errorf("%w\n%s", err, s.startOverAdvice())
 		}
