@@ -47,12 +47,12 @@ func (s *setupRun) needsRestartForAPI(ctx context.Context) bool {
 	return s.tryAPI(ctx) != nil
 }
 
-// checkAPIChange returns an error if changeAPI would leave the node unable to start, or could stop sales.
+// checkAPIChange returns an error if changeAPI would keep the node from starting, or could stop or expose sales.
 func (s *setupRun) checkAPIChange(ctx context.Context) error {
 	if !s.needsRestartForAPI(ctx) {
 		return nil
 	}
-	return errors.Join(s.checkAPIPortIsFree(), checkOtherSettings(), s.checkMayRestartNode(ctx))
+	return errors.Join(s.checkAPIMove(ctx), s.checkAPIPortIsFree(), checkOtherSettings(), s.checkMayRestartNode(ctx))
 }
 
 // checkAPIPortIsFree returns an error if another program listens where the API is to move.

@@ -54,15 +54,7 @@ func (s *setupRun) checkSingleNode(ctx context.Context) error {
 			"then `parterre member raise-level`", status.FeatureLevel)
 	}
 
-	access, err := s.api.Access(ctx)
-	if err != nil {
-		return err
-	}
-	if access.Mode != "on" {
-		return errors.New("the node allows requests without a key, and other hosts will reach it: give each of its clients " +
-			"a key, and run `parterre access on`")
-	}
-	return nil
+	return s.checkKeysAreRequired(ctx)
 }
 
 // overridingShopLine matches the lines of the shop's systemd unit and environment file that would keep the shop at the

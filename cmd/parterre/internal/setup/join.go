@@ -52,6 +52,10 @@ func (s *setupRun) planJoining(ctx context.Context) (setupWork, error) {
 		return nil, err
 	}
 
+	proxies := answer.Shared.Settings["trusted-proxies"]
+	if err := s.checkShopKeepsAPI(s.address.String(), proxies, s.token.Peers); err != nil {
+		return nil, err
+	}
 	if err := s.inheritHTTPNames(answer.Shared); err != nil {
 		return nil, err
 	}
