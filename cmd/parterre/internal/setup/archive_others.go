@@ -27,27 +27,63 @@ func findLeftOut(all []archive.Cluster, restored archive.Cluster) []leftOut {
 	found := ancestorsThatWentOn(all, restored)
 	for _, other := range all {
 		if isOnOtherBranch(other, restored) && !other.Newest().IsZero() {
-			found = append(found, leftOut{Cluster: other, after: earlierOf(other.Oldest(), other.Newest())})
+			found = append(found, leftOut{Cluster: other, after: earlierOf(readableFrom(other), other.Newest())})
 		}
 	}
 	return found
 }
 
-// ancestorsThatWentOn returns the ancestors that have entries after the moment at which their successor has left them.
+// ancestorsThatWentOn returns the ancestors that have entries after the state from which their successor was made.
 func ancestorsThatWentOn(all []archive.Cluster, restored archive.Cluster) (found []leftOut) {
-	left := restored.Oldest()
+	left := departures{}
+	left.add(restored)
 	for _, id := range restored.Ancestors() {
 		ancestor, isThere := clusterWithID(all, id)
 		if !isThere {
 			continue
 		}
 
-		if !left.IsZero() && ancestor.Newest().After(left) {
-			found = append(found, leftOut{Cluster: ancestor, after: laterOf(left, ancestor.Oldest())})
+		if at, wentOn := left.firstDifference(ancestor); wentOn {
+			found = append(found, leftOut{Cluster: ancestor, after: laterOf(at, readableFrom(ancestor))})
 		}
-		left = earlierOf(left, ancestor.Oldest())
+		left.add(ancestor)
 	}
 	return found
+}
+
+// departures has, for each partition, the log time at which a line of successors has left its ancestor's log. These
+// times differ after `restore --partition`, or if a survivor had lagged. A zero time is before the first dated entry.
+type departures map[int]time.Time
+
+// add takes the oldest states of one more cluster of that line into account.
+func (d departures) add(c archive.Cluster) {
+	for p, extent := range c.Extents() {
+		at, isKnown := d[p]
+		beginsWithSnapshot := extent.First > 0
+		if beginsWithSnapshot && (!isKnown || extent.From.Before(at)) {
+			d[p] = extent.From
+		}
+	}
+}
+
+// firstDifference returns the earliest departure after which the ancestor has entries in the same partition.
+func (d departures) firstDifference(ancestor archive.Cluster) (first time.Time, found bool) {
+	for p, extent := range ancestor.Extents() {
+		at, isKnown := d[p]
+		if isKnown && extent.To.After(at) && (!found || at.Before(first)) {
+			first, found = at, true
+		}
+	}
+	return first, found
+}
+
+// readableFrom returns the earliest moment to which all partitions of a cluster can be restored.
+func readableFrom(c archive.Cluster) time.Time {
+	from := time.UnixMilli(1) // a restore takes 0 for the end of the log
+	for _, extent := range c.Extents() {
+		from = laterOf(from, extent.From)
+	}
+	return from
 }
 
 func clusterWithID(all []archive.Cluster, id string) (archive.Cluster, bool) {
@@ -137,6 +173,7 @@ func (r leftOutReport) print(ctx context.Context, found []archive.Cluster, id st
 		}
 		fmt.Fprintf(r.out, ":\n    %s\n", r.listCommand(one))
 	}
+	fmt.Fprintln(r.out, "A list can include orders that were restored, so look each one up before you refund it.")
 }
 
 // listCommand returns the command that lists the orders that are left out.

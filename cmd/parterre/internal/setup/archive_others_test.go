@@ -23,10 +23,13 @@ type life struct {
 	isReplaced bool
 }
 
+const undated = -1
+
 // minute returns a time of a history. The copy is sent after all of them.
 func minute(n int) time.Time { return copySentAt.Add(time.Duration(n-100) * time.Minute) }
 
-func (p *backupPlace) addLife(l life) {
+// addLife adds a cluster. It has a second partition if second has minutes, where undated stands for no log time.
+func (p *backupPlace) addLife(l life, second []int) {
 	ctx := p.t.Context()
 	var ids []string
 	for _, letter := range l.lineage {
@@ -34,14 +37,23 @@ func (p *backupPlace) addLife(l life) {
 	}
 
 	c := archive.Cluster{ID: ids[0], Partitions: 1}
+	if second != nil {
+		c.Partitions = 2
+	}
 	if len(ids) > 1 {
 		c.Origin, _ = json.Marshal(map[string]any{"cluster": ids[1], "earlier": ids[2:]})
 	}
 	mustSucceed(p.t, archive.PutCluster(ctx, p, c))
 
-	for i, n := range l.minutes {
-		name := fmt.Sprintf("%s/0/snapshot/%020d-1-%013d", c.ID, 9+i, minute(n).UnixMilli())
-		mustSucceed(p.t, archive.Encrypted(p, p.own).Put(ctx, name, strings.NewReader("state")))
+	for partition, minutes := range [][]int{l.minutes, second} {
+		for i, n := range minutes {
+			millis := minute(n).UnixMilli()
+			if n == undated {
+				millis = 0
+			}
+			name := fmt.Sprintf("%s/%d/snapshot/%020d-1-%013d", c.ID, partition, 9+i, millis)
+			mustSucceed(p.t, archive.Encrypted(p, p.own).Put(ctx, name, strings.NewReader("state")))
+		}
 	}
 	if l.isReplaced {
 		mustSucceed(p.t, p.MarkReplaced(ctx, p.recovery.Recipient(), c.ID, offsite.WholeCluster))
@@ -63,6 +75,7 @@ func listCommands(t *testing.T, report string) []string {
 // In each history, a host of the cluster a has sent the newest copy.
 var histories = map[string]struct {
 	lives            []life
+	second           map[string][]int // the minutes of partition 1, by lineage
 	asks, ranAtOnce  bool
 	wantListCommands string
 }{
@@ -114,6 +127,34 @@ var histories = map[string]struct {
 			{"c", []int{0, 1, 10}, true}, {"bc", []int{10, 20, 30}, false}, {"ac", []int{5, 40, 50}, false},
 		},
 	},
+	"the former hosts sold and died before the recovered cluster could archive": {
+		asks: true, wantListCommands: "b@10",
+		lives: []life{{"b", []int{0, 1, 10, 15}, false}, {"ab", []int{10, 20, 50}, false}},
+	},
+	"a recovery of two partitions that end at different times": {
+		lives:  []life{{"b", []int{0, 1, 10}, false}, {"ab", []int{10, 20}, false}},
+		second: map[string][]int{"b": {0, 5}, "ab": {5, 20}},
+	},
+	"one partition went back": {
+		wantListCommands: "b@5",
+		lives:            []life{{"b", []int{0, 1, 10}, true}, {"ab", []int{10, 20}, false}},
+		second:           map[string][]int{"b": {0, 5, 9}, "ab": {5, 20}},
+	},
+	"one partition had lagged, and the former hosts went on": {
+		asks: true, wantListCommands: "b@5",
+		lives:  []life{{"b", []int{0, 1, 10, 15}, false}, {"ab", []int{10, 20}, false}},
+		second: map[string][]int{"b": {0, 5, 9}, "ab": {5, 20}},
+	},
+	"one partition went back to before the other's oldest state": {
+		wantListCommands: "b@7",
+		lives:            []life{{"b", []int{7, 10}, true}, {"ab", []int{10, 20}, false}},
+		second:           map[string][]int{"b": {0, 5, 9}, "ab": {5, 20}},
+	},
+	"one partition went back to before its first dated entry": {
+		wantListCommands: "b@2",
+		lives:            []life{{"b", []int{2, 10}, true}, {"ab", []int{10, 20}, false}},
+		second:           map[string][]int{"b": {undated, 9}, "ab": {undated, 20}},
+	},
 	"an earlier cluster that is no relative": {lives: []life{{"b", []int{0, 1, 10}, false}, {"a", []int{20, 30}, false}}},
 }
 
@@ -122,7 +163,7 @@ func TestARestoreAsksOrNamesTheOrdersThatItLeavesOut(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			p := newBackupPlace(t)
 			for _, l := range h.lives {
-				p.addLife(l)
+				p.addLife(l, h.second[l.lineage])
 			}
 			p.sendCopy(map[string]string{node.ArchiveKeySetting: "/etc/parterre/archive.key"})
 
@@ -177,6 +218,50 @@ func TestARestorePrefersTheCopyOfTheClusterThatTheOperatorNames(t *testing.T) {
 		mustSucceed(t, r.chooseCopy(t.Context()))
 		if r.copy.name.Node != want {
 			t.Errorf("with --cluster %q it takes the copy %s", flag, r.copy.name)
+		}
+	}
+}
+
+func TestARestoreFindsTheNamedClustersCopyBehindThoseOfANamesake(t *testing.T) {
+	p := newBackupPlace(t)
+	p.sendCopy(nil)
+	send := func(n int, letter string) offsite.Name {
+		name := offsite.Name{Node: "n1", At: minute(n)}
+		content := &offsite.Copy{About: offsite.About{Cluster: idOf(letter)}}
+		mustSucceed(t, p.Send(t.Context(), name, p.recovery.Recipient(), content, ""))
+		return name
+	}
+	mustSucceed(t, p.Put(t.Context(), send(90, "a").String(), strings.NewReader("damaged")))
+	ofB := send(80, "b")
+	for n := range maxOlderCopies {
+		send(70-n, "b")
+	}
+	send(0, "c") // too far back
+
+	for letter, want := range map[string]time.Time{"a": copySentAt, "b": ofB.At, "c": copySentAt} {
+		var out strings.Builder
+		r := p.restoreRun(&out, idOf(letter))
+		mustSucceed(t, r.chooseCopy(t.Context()))
+		if !r.copy.name.At.Equal(want) || strings.Contains(out.String(), "Skipping") != (letter != "a") {
+			t.Errorf("for the cluster %s it takes the copy %s:\n%s", letter, r.copy.name, &out)
+		}
+	}
+}
+
+func TestListingAFormerClustersOrdersDoesNotNameItsSuccessor(t *testing.T) {
+	p := newBackupPlace(t)
+	p.addLife(life{lineage: "a", minutes: []int{0, 10, 15}}, nil)
+	p.addLife(life{lineage: "ba", minutes: []int{10, 20}}, nil)
+
+	for dir, want := range map[string]string{"": "", "new": "b@10"} {
+		c := &restoreConfig{}
+		c.dir = dir
+		c.chosen.address = backupAddress(p.address).forCluster(idOf("a"))
+
+		var out strings.Builder
+		c.reportOtherClusters(t.Context(), &out, idOf("a"))
+		if got := strings.Join(listCommands(t, out.String()), " "); got != want {
+			t.Errorf("with --data %q:\n%s", dir, &out)
 		}
 	}
 }

@@ -226,6 +226,12 @@ func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *dis
 
 // reportOtherClusters names the other clusters at the address whose orders are neither restored nor listed.
 func (c *restoreConfig) reportOtherClusters(ctx context.Context, out io.Writer, restoredID string) {
+	// Without --data, the operator may be listing a former cluster's orders. The report would then name the cluster
+	// that is selling, as if its valid orders had to be refunded.
+	if c.dir == "" {
+		return
+	}
+
 	parent, id := backupAddress(c.chosen.address).split()
 	if id != restoredID { // --from names a data directory, or an address with only this cluster
 		return

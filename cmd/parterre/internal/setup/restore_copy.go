@@ -97,8 +97,8 @@ func (c *openedCopy) keysOf(ctx context.Context, id string) (*disk.Keys, error) 
 }
 
 // namedCluster returns the cluster that the copy names. It refuses if that cluster is missing or replaced, or if
-// another cluster may have later sales, or has run beside it: only the operator can tell a successor from a rehearsal. howToName ends that
-// refusal, such as "with --cluster ID".
+// another cluster may have later sales, or has run beside it: only the operator can tell a successor from a rehearsal.
+// howToName ends that refusal, such as "with --cluster ID".
 func (c *openedCopy) namedCluster(
 	ctx context.Context, out io.Writer, found []archive.Cluster, howToName string,
 ) (archive.Cluster, error) {
@@ -119,12 +119,22 @@ func (c *openedCopy) namedCluster(
 	}
 
 	named := usable[i]
-	if slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, named) }) {
+	mayFollow := slices.ContainsFunc(usable, func(other archive.Cluster) bool { return c.mayFollow(other, named) })
+	if mayFollow || hasUsableAncestorGoneOn(found, usable, named) {
 		problem := fmt.Sprintf("the copy %s names the cluster %s, but another cluster may be later, or ran at the "+
 			"same time", c.name, named.ID)
 		return archive.Cluster{}, clusterChoiceError(problem, usable, howToName)
 	}
 	return named, nil
+}
+
+// hasUsableAncestorGoneOn reports whether a usable ancestor has entries that the named cluster lacks. It may have sold
+// them while that cluster was running, but could not archive yet, and so the times of the two need not overlap.
+func hasUsableAncestorGoneOn(all, usable []archive.Cluster, named archive.Cluster) bool {
+	return slices.ContainsFunc(ancestorsThatWentOn(all, named), func(ancestor leftOut) bool {
+		_, isUsable := clusterWithID(usable, ancestor.ID)
+		return isUsable
+	})
 }
 
 // whyNoCluster returns the reason why the copy leads to no usable cluster.

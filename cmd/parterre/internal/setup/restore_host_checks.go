@@ -148,8 +148,14 @@ func (r *restoreRun) chooseCopy(ctx context.Context) error {
 		}
 		candidates = names[i : i+1]
 	}
-	if err := r.readBestCopy(ctx, candidates); err != nil {
+	ofOthers, err := r.readBestCopy(ctx, candidates)
+	if err != nil {
 		return fmt.Errorf("%w\nTry again, or name another copy with --copy. The newest are %v", err, suggestions)
+	}
+	if r.copyName == "" {
+		for _, newest := range ofOthers {
+			r.considerOlderCopies(ctx, names, newest)
+		}
 	}
 
 	r.progress.Copy = r.copy.name.String()
@@ -162,23 +168,62 @@ func (r *restoreRun) chooseCopy(ctx context.Context) error {
 	return nil
 }
 
-// readBestCopy sets r.copy to the first of the candidates with the best rank.
-func (r *restoreRun) readBestCopy(ctx context.Context, candidates []offsite.Name) error {
+// readBestCopy sets r.copy to the first of the candidates with the best rank. It returns those that it has found not to
+// be of the wanted cluster.
+func (r *restoreRun) readBestCopy(ctx context.Context, candidates []offsite.Name) (ofOthers []offsite.Name, _ error) {
 	for _, name := range candidates {
 		content, err := r.copy.place.Read(ctx, name, r.copy.key, nil) // nil skips the shop's database
 		if err != nil {
-			return fmt.Errorf("%s cannot be read: %w", name, err)
+			return nil, fmt.Errorf("%s cannot be read: %w", name, err)
 		}
 
-		if r.copy.content == nil || r.rankOf(content) > r.rankOf(r.copy.content) {
-			r.copy.name = name
-			r.copy.content = content
-		}
+		r.keepIfBetter(name, content)
 		if r.rankOf(content) == shopOfWantedCluster {
 			break
 		}
+		if !r.isWanted(content) {
+			ofOthers = append(ofOthers, name)
+		}
 	}
-	return nil
+	return ofOthers, nil
+}
+
+// maxOlderCopies is how many older copies of one node are read in search of the wanted cluster's. That is a day's.
+const maxOlderCopies = 24
+
+// considerOlderCopies looks for the wanted cluster's last copy behind a node's newest one. A successor's nodes often
+// have the former nodes' names, so the copies of both are in one folder.
+func (r *restoreRun) considerOlderCopies(ctx context.Context, names []offsite.Name, newest offsite.Name) {
+	if r.rankOf(r.copy.content) == shopOfWantedCluster {
+		return
+	}
+
+	for _, name := range newestOfEach(names, 1+maxOlderCopies) {
+		if name.Node != newest.Node || name == newest {
+			continue
+		}
+
+		content, err := r.copy.place.Read(ctx, name, r.copy.key, nil)
+		if err != nil {
+			fmt.Fprintf(r.out, "Skipping the copy %s, which cannot be read: %v\n", name, err)
+			continue
+		}
+		if r.isWanted(content) {
+			r.keepIfBetter(name, content)
+			return
+		}
+	}
+}
+
+func (r *restoreRun) keepIfBetter(name offsite.Name, content *offsite.Copy) {
+	if r.copy.content == nil || r.rankOf(content) > r.rankOf(r.copy.content) {
+		r.copy.name = name
+		r.copy.content = content
+	}
+}
+
+func (r *restoreRun) isWanted(content *offsite.Copy) bool {
+	return r.clusterID == "" || r.clusterID == content.Cluster
 }
 
 // copyRank says how well a copy suits a restore. A cluster is "wanted" unless --cluster names another.
@@ -193,7 +238,7 @@ const (
 )
 
 func (r *restoreRun) rankOf(content *offsite.Copy) copyRank {
-	isWanted := r.clusterID == "" || r.clusterID == content.Cluster
+	isWanted := r.isWanted(content)
 	switch {
 	case content.HasShop && isWanted:
 		return shopOfWantedCluster
