@@ -164,6 +164,8 @@ spec: # nodes trust any client that reaches the peer port, unless they have cert
       from:
         - podSelector:
             matchLabels: {app: parterre}
+        - podSelector:
+            matchLabels: {app: parterre-recover}
     - ports: [{port: admin}]
       from:
         - namespaceSelector: {}

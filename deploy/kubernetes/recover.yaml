@@ -4,6 +4,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: parterre-recover
+  labels: {app: parterre-recover} # the network policy lets it ask whether former voters answer
 spec:
   enableServiceLinks: false
   automountServiceAccountToken: false

@@ -12,6 +12,7 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: parterre-restore
+  labels: {app: parterre-recover} # the network policy lets it ask whether former voters answer
 spec:
   enableServiceLinks: false
   automountServiceAccountToken: false
