@@ -123,7 +123,7 @@ func TestUnlikeHostsArchiveToADirectoryOrAreRefused(t *testing.T) {
 			refusal, _ = n3.Try("parterre setup " + token)
 		}()
 		awaitTrialWarnings(n1, "n2")
-		hasPrinted(t, n2.Run("parterre setup "+token), "It votes once a third", "n2 gets no vote until it can archive")
+		hasPrinted(t, n2.Run("parterre setup "+token), "does not vote yet", "n2 gets no vote until it can archive")
 		<-refused
 		hasPrinted(t, refusal, "n2 gets no vote yet", "permission denied", "sudo parterre setup --backup")
 
