@@ -39,6 +39,12 @@ const unfinishedFile = "unfinished"
 // cannot be used afterwards. After a crash, nodes refuse the directory and Found starts again. Errors that an operator
 // can fix are *StartError.
 func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
+	return r.FoundWith(s, all, func() error { return nil })
+}
+
+// FoundWith is like Found, but calls addFiles before a node can start from the directory. If that fails, the directory
+// stays unfinished.
+func (r *Remains) FoundWith(s Successor, all []*Rebuilt, addFiles func() error) (id string, err error) {
 	members := r.meta.members().succeededBy(s.Self)
 	unlock, err := r.prepareDir(s.Dir)
 	if err != nil {
@@ -62,6 +68,10 @@ func (r *Remains) Found(s Successor, all []*Rebuilt) (id string, err error) {
 	}
 
 	if err := writeFormerPeers(s.Dir, r.voterAddresses()); err != nil {
+		return "", err
+	}
+
+	if err := addFiles(); err != nil {
 		return "", err
 	}
 

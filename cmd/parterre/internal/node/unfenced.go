@@ -29,6 +29,15 @@ type Unfenced struct {
 	Known    []LogEnd `json:"known"`
 	IsPaused bool     `json:"is_paused"` // the events were taken off sale
 	MayStart bool     `json:"may_start"` // the operator has chosen to go on while the backup address fails
+	// Inherited has the earlier ancestors, if the new cluster was made from a directory that still had such a note.
+	Inherited []UnfencedAncestor `json:"inherited,omitempty"`
+}
+
+// UnfencedAncestor is an earlier cluster whose archive no setup has compared with its successor's data.
+type UnfencedAncestor struct {
+	Cluster     string   `json:"cluster"`
+	Known       []LogEnd `json:"known"`
+	MayBeResold bool     `json:"may_be_resold"` // a successor has run without the fence
 }
 
 // LogEnd names the last entry of a partition's log.

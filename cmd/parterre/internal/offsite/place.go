@@ -27,6 +27,7 @@ const (
 	folder           = "server"
 	installationName = folder + "/installation"
 	replacedPrefix   = folder + "/replaced-"
+	announcedPrefix  = folder + "/announced-"
 	unfinishedPrefix = folder + "/unfinished-"
 
 	// maxSmallBytes bounds the small objects.

@@ -1,12 +1,14 @@
 package offsite
 
 import (
+	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"io/fs"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -19,13 +21,27 @@ import (
 // maxDescriptionBytes bounds a cluster's description.
 const maxDescriptionBytes = 1 << 20
 
-// clusterFolder matches the folder of a cluster's archive.
-var clusterFolder = regexp.MustCompile(`^[0-9a-f]{32}/$`)
+// clusterID matches a cluster's id.
+var clusterID = regexp.MustCompile(`^[0-9a-f]{32}$`)
 
-// Relatives returns the archived clusters that have data in common with a cluster: that cluster itself, its ancestors,
-// and all that were made from any of these.
+// Announce makes a new cluster known to Relatives before it has an archive.
+func (p Place) Announce(ctx context.Context, c archive.Cluster) error {
+	text, err := json.Marshal(c)
+	if err != nil {
+		return err
+	}
+	return p.Put(ctx, announcedPrefix+c.ID, bytes.NewReader(text))
+}
+
+// Withdraw undoes Announce.
+func (p Place) Withdraw(ctx context.Context, id string) error {
+	return p.Delete(ctx, announcedPrefix+id)
+}
+
+// Relatives returns the archived or announced clusters that have data in common with a cluster: that cluster itself,
+// its ancestors, and all that were made from any of these.
 func (p Place) Relatives(ctx context.Context, c archive.Cluster) ([]archive.Cluster, error) {
-	names, err := p.List(ctx, "", "")
+	descriptions, err := p.findDescriptions(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -34,11 +50,8 @@ func (p Place) Relatives(ctx context.Context, c archive.Cluster) ([]archive.Clus
 	isInLineage := func(id string) bool { return slices.Contains(lineage, id) }
 
 	var relatives []archive.Cluster
-	for _, name := range names {
-		if !clusterFolder.MatchString(name) {
-			continue
-		}
-		other, err := p.readDescription(ctx, strings.TrimSuffix(name, "/"))
+	for _, id := range slices.Sorted(maps.Keys(descriptions)) {
+		other, err := p.readDescription(ctx, id, descriptions[id])
 		if err != nil {
 			return nil, err
 		}
@@ -50,10 +63,35 @@ func (p Place) Relatives(ctx context.Context, c archive.Cluster) ([]archive.Clus
 	return relatives, nil
 }
 
+// findDescriptions returns the name of the object that describes each cluster, by the cluster's id.
+func (p Place) findDescriptions(ctx context.Context) (map[string]string, error) {
+	folders, err := p.List(ctx, "", "")
+	if err != nil {
+		return nil, err
+	}
+	marks, err := p.List(ctx, folder, "")
+	if err != nil {
+		return nil, err
+	}
+
+	descriptions := map[string]string{}
+	for _, name := range folders {
+		if id, isFolder := strings.CutSuffix(name, "/"); isFolder && clusterID.MatchString(id) {
+			descriptions[id] = name + "cluster.json"
+		}
+	}
+	for _, name := range marks {
+		if id, isAnnounced := strings.CutPrefix(folder+"/"+name, announcedPrefix); isAnnounced && clusterID.MatchString(id) {
+			descriptions[id] = announcedPrefix + id
+		}
+	}
+	return descriptions, nil
+}
+
 // readDescription returns a cluster's description. If that is missing or damaged, the result has only the id.
-func (p Place) readDescription(ctx context.Context, id string) (archive.Cluster, error) {
+func (p Place) readDescription(ctx context.Context, id, name string) (archive.Cluster, error) {
 	onlyID := archive.Cluster{ID: id}
-	object, err := p.Get(ctx, id+"/cluster.json")
+	object, err := p.Get(ctx, name)
 	if errors.Is(err, fs.ErrNotExist) {
 		return onlyID, nil
 	}

@@ -24,6 +24,7 @@ import (
 //
 //	checkQuiet    refuses while a former archive grows
 //	confirmEnd    asks the operator, since a cluster that sells nothing archives nothing either
+//	announce      shows the new cluster to other setups, and refuses if the question has missed one (fence_rivals.go)
 //	mark          marks the former clusters as replaced; their nodes look for that mark, and stop
 //	awaitStop     waits until they must have seen it, and archive nothing more
 //	laterThan     finds the entries that they have archived, and the new cluster lacks
@@ -92,9 +93,9 @@ func quietTimeOf(settings server.Settings) time.Duration {
 
 // findFormer finds the relatives of a cluster, apart from the new cluster.
 func (f *clusterFence) findFormer(ctx context.Context, of archive.Cluster, newID string) error {
-	relatives, err := f.place.Relatives(ctx, of)
+	relatives, err := f.readRelatives(ctx, of)
 	if err != nil {
-		return f.address.explain(err)
+		return err
 	}
 
 	for _, c := range relatives {
@@ -103,6 +104,13 @@ func (f *clusterFence) findFormer(ctx context.Context, of archive.Cluster, newID
 		}
 	}
 	return nil
+}
+
+func (f *clusterFence) readRelatives(ctx context.Context, of archive.Cluster) ([]archive.Cluster, error) {
+	relatives, err := readWithin(ctx, maxStepTime, func(ctx context.Context) ([]archive.Cluster, error) {
+		return f.place.Relatives(ctx, of)
+	})
+	return relatives, f.address.explain(err)
 }
 
 // setEnds tells the fence where a former archive has ended, which saves listing it.
@@ -120,7 +128,9 @@ func (f *clusterFence) setEnds(id string, indexes []uint64) {
 func (f *clusterFence) look(ctx context.Context) error {
 	var grown error
 	for i, c := range f.former {
-		ends, err := f.readEnds(ctx, c)
+		ends, err := readWithin(ctx, maxLookTime, func(ctx context.Context) ([]node.LogEnd, error) {
+			return f.readEnds(ctx, c)
+		})
 		if err != nil {
 			return f.address.explain(err)
 		}
@@ -207,8 +217,13 @@ func isYes(answer string) bool {
 
 // mark records at the address that a new cluster has replaced the former ones.
 func (f *clusterFence) mark(ctx context.Context, successor archive.Cluster) error {
+	write := func(ctx context.Context) error { return f.writeMarks(ctx, successor) }
+	return f.address.explain(within(ctx, maxStepTime, write))
+}
+
+func (f *clusterFence) writeMarks(ctx context.Context, successor archive.Cluster) error {
 	if err := f.place.MarkSuccessor(ctx, f.publicKey, successor); err != nil {
-		return f.address.explain(err)
+		return err
 	}
 
 	for _, c := range f.former {
@@ -216,7 +231,7 @@ func (f *clusterFence) mark(ctx context.Context, successor archive.Cluster) erro
 			continue
 		}
 		if err := f.place.MarkReplaced(ctx, f.publicKey, c.ID, offsite.WholeCluster); err != nil {
-			return f.address.explain(err)
+			return err
 		}
 	}
 	return nil

@@ -10,8 +10,6 @@ import (
 
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
-	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
-	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/raftlog/archive"
 )
 
@@ -122,11 +120,22 @@ func (d *directoryFence) run(ctx context.Context) (isFenced bool, _ error) {
 		return false, server.Unchanged(err)
 	}
 
+	err = d.announce(ctx, d.successor)
+	if errors.Is(err, errRival) || errors.Is(err, server.ErrReplaced) {
+		return false, server.Unchanged(err)
+	}
+	if err != nil {
+		return false, d.goOnUnfenced(ctx, err)
+	}
+
 	if err := d.mark(ctx, d.successor); err != nil {
 		return false, d.goOnUnfenced(ctx, err)
 	}
 	if err := d.awaitStop(ctx); err != nil {
 		return false, server.Unfinished(err)
+	}
+	if err := d.checkNoRival(ctx, d.successor); err != nil {
+		return false, err
 	}
 	if err := d.checkNothingLater(); err != nil {
 		return false, err
@@ -136,16 +145,17 @@ func (d *directoryFence) run(ctx context.Context) (isFenced bool, _ error) {
 	if d.note.MayStart {
 		advice = "This cluster has run meanwhile, and may have sold their seats again."
 	}
-	d.printLater(d.laterThan(d.successor, d.note.Known), advice)
+	d.printLater(d.laterThan(d.successor, d.note), advice)
 	return true, nil
 }
 
 // watch finds the former clusters, and returns errStillArchives if one runs.
 func (d *directoryFence) watch(ctx context.Context) error {
-	if err := d.address.checkDirectory(d.settings); err != nil { // a share may not be mounted
+	checkMounted := func(context.Context) error { return d.address.checkDirectory(d.settings) }
+	if err := within(ctx, fenceTimeout, checkMounted); err != nil {
 		return err
 	}
-	if err := d.checkNotReplaced(ctx); err != nil {
+	if err := d.checkNotReplaced(ctx, d.successor.ID); err != nil {
 		return err
 	}
 	if err := d.findFormer(ctx, d.successor, d.successor.ID); err != nil {
@@ -165,38 +175,13 @@ func (d *directoryFence) watch(ctx context.Context) error {
 	return d.checkQuiet(ctx, time.Now().Add(d.quietTime))
 }
 
-// checkNotReplaced returns server.ErrReplaced if another cluster has replaced this one, which has run without a fence.
-// It is the first access to the address, and gives up if that hangs.
-func (d *directoryFence) checkNotReplaced(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, fenceTimeout)
-	defer cancel()
-
-	check := func() error {
-		isReplaced, err := d.place.IsReplaced(ctx, d.publicKey, d.successor.ID, offsite.WholeCluster)
-		if err != nil {
-			return d.address.explain(err)
-		}
-		if isReplaced {
-			return server.ErrReplaced
-		}
-		return nil
-	}
-
-	// A read from a hung network share ignores the context.
-	done := make(chan error, 1)
-	guard.Process("the setup would wait for ever").Go(func() { done <- check() })
-	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return d.address.explain(fmt.Errorf("no answer: %w", ctx.Err()))
-	}
-}
-
 // goOnUnfenced lets the node start although the backup address has failed, if the operator agrees.
 func (d *directoryFence) goOnUnfenced(ctx context.Context, failure error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
+	}
+	if err := d.checkNothingLater(); err != nil { // the archives may have been read before the failure
+		return errors.Join(failure, err)
 	}
 
 	fmt.Fprintf(d.out, "%v\nSo nothing is fenced: the former servers can sell the same seats, and may have archived orders "+
@@ -215,7 +200,8 @@ func (d *directoryFence) goOnUnfenced(ctx context.Context, failure error) error 
 // checkNothingLater returns an error if the node's first start would put seats on sale that a former cluster may have
 // sold.
 func (d *directoryFence) checkNothingLater() error {
-	later := d.laterThan(d.successor, d.note.Known)
+	later := d.laterThan(d.successor, d.note)
+	later = slices.DeleteFunc(later, func(l laterEntries) bool { return l.mayBeResold }) // too late to prevent that
 	if len(later) == 0 || d.note.IsPaused || d.note.MayStart {
 		return nil
 	}

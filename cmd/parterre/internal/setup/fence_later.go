@@ -16,6 +16,7 @@ import (
 type laterEntries struct {
 	cluster                string
 	sinceMillis, endMillis int64 // log time
+	mayBeResold            bool  // a cluster has sold without them already
 }
 
 // knownEnds returns where the log of each rebuilt partition ends, also if its state was set back to an earlier time.
@@ -30,17 +31,62 @@ func knownEnds(all []*cluster.Rebuilt) (ends []node.LogEnd) {
 	return ends
 }
 
+// inheritNote adds to a new cluster's note what is still unchecked for the data directories from which it is made.
+func inheritNote(note *node.Unfenced, sourceDirs []string) error {
+	for _, dir := range sourceDirs {
+		earlier, err := node.ReadUnfenced(dir)
+		if err != nil {
+			return err
+		}
+		if earlier == nil {
+			continue
+		}
+		source, err := clusterInDirectory(dir)
+		if err != nil {
+			return err
+		}
+
+		inherit(note, earlier, source)
+		return nil // all directories are of one cluster
+	}
+	return nil
+}
+
+// inherit takes over the note of the source cluster.
+func inherit(note, earlier *node.Unfenced, source archive.Cluster) {
+	note.Inherited = slices.Clone(earlier.Inherited)
+	if ancestors := source.Ancestors(); len(ancestors) > 0 {
+		note.Inherited = append(note.Inherited, node.UnfencedAncestor{Cluster: ancestors[0], Known: earlier.Known})
+	}
+
+	if !earlier.MayStart { // the source has never run, so its events are as they were
+		note.IsPaused = note.IsPaused || earlier.IsPaused
+		return
+	}
+	for i := range note.Inherited {
+		note.Inherited[i].MayBeResold = true
+	}
+}
+
 // laterThan returns the former clusters whose archives, at the last look, went on after the data from which a new
-// cluster was made. known has the ends of that data.
-func (f *clusterFence) laterThan(successor archive.Cluster, known []node.LogEnd) (all []laterEntries) {
+// cluster was made. note has the ends of that data.
+func (f *clusterFence) laterThan(successor archive.Cluster, note *node.Unfenced) (all []laterEntries) {
 	for _, c := range f.former {
+		if i := slices.IndexFunc(note.Inherited, func(a node.UnfencedAncestor) bool { return a.Cluster == c.ID }); i >= 0 {
+			if later, found := c.entriesAfter(note.Inherited[i].Known, true); found {
+				later.mayBeResold = note.Inherited[i].MayBeResold
+				all = append(all, later)
+			}
+			continue
+		}
+
 		generation := slices.Index(successor.Ancestors(), c.ID)
 		if generation > 0 { // an earlier recovery or restore has dealt with that ancestor
 			continue
 		}
 
 		isSource := generation == 0
-		if later, found := c.entriesAfter(known, isSource); found {
+		if later, found := c.entriesAfter(note.Known, isSource); found {
 			all = append(all, later)
 		}
 	}

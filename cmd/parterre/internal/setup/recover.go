@@ -27,13 +27,14 @@ import (
 // cluster of one node, the "successor". `parterre restore` shares that last step.
 
 // recoverConfig are the settings of `parterre recover`.
-type recoverConfig struct {
-	dirs []string
-	successorConfig
-}
+type recoverConfig struct{ successorConfig }
 
 // successorConfig describes the first node of a cluster that is rebuilt from another cluster's data.
-type successorConfig struct{ dir, node, peer, encryptionKeyFile string }
+type successorConfig struct {
+	dir, node, peer, encryptionKeyFile string
+
+	sourceDirs []string // the data directories that it is made from; none for an archive
+}
 
 func newRecover(std cli.Streams) *cobra.Command {
 	c := &recoverConfig{}
@@ -51,7 +52,7 @@ func newRecover(std cli.Streams) *cobra.Command {
 	}
 
 	f := cmd.Flags()
-	f.StringArrayVar(&c.dirs, "data", nil,
+	f.StringArrayVar(&c.sourceDirs, "data", nil,
 		"data directory of a stopped node; repeat for each survivor: each partition uses the newest data")
 	f.StringVar(&c.dir, "to", "", "new data directory, empty or not yet created (default: only show the data)")
 	c.registerNode(cmd, "the node of the first --data")
@@ -74,7 +75,7 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 		return err
 	}
 
-	remains, err := cluster.OpenRemains(c.dirs, keys, newWarningLog(std))
+	remains, err := cluster.OpenRemains(c.sourceDirs, keys, newWarningLog(std))
 	if err != nil {
 		return err
 	}
@@ -82,7 +83,7 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 
 	all, err := remains.Rebuild(cluster.RebuildOptions{OnProgress: progressPrinter(std.Err)})
 	if err != nil {
-		return withRestoreAdvice(err, c.dirs[0])
+		return withRestoreAdvice(err, c.sourceDirs[0])
 	}
 	defer cluster.CloseRebuilt(all)
 
@@ -180,11 +181,11 @@ func (c *successorConfig) found(
 	out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, s cluster.Successor,
 ) error {
 	note := node.Unfenced{Known: knownEnds(all), IsPaused: s.Pause}
-	id, err := r.Found(s, all)
-	if err != nil {
+	if err := inheritNote(&note, c.sourceDirs); err != nil {
 		return err
 	}
-	if err := note.Write(s.Dir); err != nil {
+	id, err := r.FoundWith(s, all, func() error { return note.Write(s.Dir) })
+	if err != nil {
 		return err
 	}
 

@@ -214,7 +214,8 @@ func (c *restoreConfig) foundPaused(
 // open opens the former cluster's data. dataKeys are the keys of a data directory.
 func (c *restoreConfig) open(ctx context.Context, std cli.Streams, dataKeys *disk.Keys) (*cluster.Remains, error) {
 	if !c.fromArchive() {
-		return cluster.OpenRemains([]string{c.from}, dataKeys, newWarningLog(std))
+		c.sourceDirs = []string{c.from}
+		return cluster.OpenRemains(c.sourceDirs, dataKeys, newWarningLog(std))
 	}
 
 	var err error

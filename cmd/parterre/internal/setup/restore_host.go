@@ -45,6 +45,8 @@ type restoreProgress struct {
 	FormerEnds []uint64 `json:"former_ends"`
 	// Restored has the last entry of each partition that the new cluster has got from the former one.
 	Restored []node.LogEnd `json:"restored,omitempty"`
+	// Confirmed has the ids of the clusters whose end the operator has agreed to.
+	Confirmed []string `json:"confirmed,omitempty"`
 }
 
 // runRestore does `setup --restore`, or continues it where an earlier run has stopped.

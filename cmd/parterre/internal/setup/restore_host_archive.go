@@ -56,6 +56,8 @@ func (r *restoreRun) readArchive(ctx context.Context) error {
 	if err := f.confirmEnd(ctx, r.prompt()); err != nil {
 		return err
 	}
+	r.progress.Confirmed = f.formerIDs()
+
 	// If the operator has stopped a server only during the question, it has archived entries that the rebuild lacks.
 	return f.checkQuiet(ctx, time.Now())
 }

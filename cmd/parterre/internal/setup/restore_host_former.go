@@ -10,6 +10,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/parterre/parterre/cmd/internal/server"
+	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/cmd/parterre/internal/offsite"
 	"github.com/parterre/parterre/raftlog/archive"
 )
@@ -164,7 +165,7 @@ func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.checkFormerStayedOff(ctx, s); err != nil {
+	if err := r.confirmFormer(ctx, f, s); err != nil {
 		return err
 	}
 
@@ -180,10 +181,32 @@ func (r *restoreRun) markFormerReplaced(ctx context.Context) error {
 	if err := f.awaitStop(ctx); err != nil {
 		return err
 	}
-	f.printLater(f.laterThan(s.newCluster, r.progress.Restored), settleBeforeSale)
+	if err := f.checkNoRival(ctx, s.newCluster); err != nil {
+		return err
+	}
+	f.printLater(f.laterThan(s.newCluster, &node.Unfenced{Known: r.progress.Restored}), settleBeforeSale)
 
 	r.progress.FormerEnds = nil // the handover is done
 	return r.saveProgress()
+}
+
+// confirmFormer checks that this restore may mark all former clusters of the fence.
+func (r *restoreRun) confirmFormer(ctx context.Context, f *clusterFence, s succession) error {
+	if err := r.checkFormerStayedOff(ctx, s); err != nil {
+		return err
+	}
+
+	confirmed := slices.Concat(r.progress.Confirmed, s.newCluster.Ancestors())
+	if err := f.confirmRivals(ctx, r.prompt(), confirmed); err != nil {
+		return err
+	}
+	r.progress.Confirmed = f.formerIDs()
+
+	// A question may have been open for long.
+	if err := r.checkFormerStayedOff(ctx, s); err != nil {
+		return err
+	}
+	return f.checkNoRival(ctx, s.newCluster)
 }
 
 // markShopHostReplaced records that the shop's former host is replaced, since its shop could go on selling through the
