@@ -28,6 +28,7 @@ func (n *Node) shipLogs() {
 		}
 		if part.id == 0 { // one shipper describes the cluster
 			s.Describe = func() archive.Cluster { return n.meta.archived(n.cfg.Version) }
+			s.Replica = notingReplica{Replica: part.group, shipping: &n.shipping}
 		}
 		n.shipping.all = append(n.shipping.all, s)
 		fatalOnPanic.GoIn(&n.shipping.running, func() { s.Run(ctx) })
@@ -47,6 +48,25 @@ type shipping struct {
 	end     context.CancelFunc
 	running sync.WaitGroup
 	trial   atomic.Pointer[trialResult] // the newest; nil = none has ended yet
+	shipped atomic.Uint64               // the newest entry of partition 0 that is known to be at this node's address
+}
+
+// noteShipped raises shipped to an index.
+func (s *shipping) noteShipped(index uint64) {
+	for known := s.shipped.Load(); known < index && !s.shipped.CompareAndSwap(known, index); {
+		known = s.shipped.Load()
+	}
+}
+
+// notingReplica notes what its shipper has found or written at this node's address.
+type notingReplica struct {
+	archive.Replica
+	shipping *shipping
+}
+
+func (r notingReplica) SetArchived(index uint64) {
+	r.shipping.noteShipped(index)
+	r.Replica.SetArchived(index)
 }
 
 // shipRestLimit is how long a stopping node waits for the archive. It is short, since a process manager such as systemd
@@ -77,6 +97,10 @@ func (n *Node) ShipRest() {
 func (n *Node) noteArchived(r *report) {
 	for i, part := range n.parts {
 		part.group.SetArchived(r.Partitions[i].Archived)
+	}
+
+	if r.Shipped > n.shipping.shipped.Load() && r.Archive == n.cfg.Facts().Archive { // for when this node leads
+		n.shipping.noteShipped(r.Shipped)
 	}
 }
 

@@ -73,7 +73,7 @@ func (n *Node) trialBasis() (basis trialBasis, archived uint64) {
 		return trialBasis{}, 0
 	}
 	if state.report.Archive == n.cfg.Facts().Archive { // the addresses differ while an operator changes them
-		archived = state.report.Partitions[0].Archived
+		archived = state.report.Shipped
 	}
 	return trialBasis{leader: leader, isShared: archived > 0}, archived
 }

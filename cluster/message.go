@@ -79,6 +79,9 @@ type report struct {
 	RoundTripsMillis map[string]int64 `json:"round_trips_ms,omitzero"`
 	// Archives means that the node has an archive. Versions up to 1.0.0 do not say so.
 	Archives bool `json:"archives,omitempty"`
+	// Shipped is the newest entry of partition 0 that is known to be at the address Archive. A partition's Archived also
+	// counts former addresses.
+	Shipped uint64 `json:"shipped,omitempty"`
 	// The remaining fields come from Facts.
 	Strict            bool      `json:"strict,omitempty"`
 	Archive           string    `json:"archive,omitempty"`
