@@ -97,7 +97,8 @@ func runAdjusted(ctx context.Context, out io.Writer, program string, args []stri
 }
 
 // RunShop runs a command of parterre-shop with the user, the settings and the variables of the shop's service. It never
-// has root's rights, since a restored copy may have chosen those variables.
+// has root's rights, since a restored copy may have chosen those variables. It gets neither the bucket's key nor
+// the bucket's proxy.
 func RunShop(ctx context.Context, out io.Writer, args ...string) error {
 	values, err := ReadVariables(ShopEnvironment)
 	if err != nil {
@@ -112,7 +113,7 @@ func RunShop(ctx context.Context, out io.Writer, args ...string) error {
 		return err
 	}
 	return runAdjusted(ctx, out, "parterre-shop", append(args, "--config", ShopSettings), func(command *exec.Cmd) {
-		command.Env = slices.Concat(variables, slices.DeleteFunc(os.Environ(), isCredential))
+		command.Env = slices.Concat(variables, environWithoutStore())
 		user.Assign(command)
 	})
 }

@@ -27,12 +27,6 @@ var (
 		"machine's role, run `sudo " + accessKeyVariable + "=" + roleAnswer + " parterre setup …`")
 )
 
-// isCredential reports whether an entry of the environment is one of the archive's credentials.
-func isCredential(entry string) bool {
-	name, _, _ := strings.Cut(entry, "=")
-	return slices.Contains(credentialVariables, name)
-}
-
 func hasCredentials() bool { return slices.ContainsFunc(credentialVariables, hasOwn) }
 
 // keyID returns the id of the key that this process has, or "".
@@ -43,7 +37,7 @@ func keyID() (id string) {
 	return id
 }
 
-func isBucket(address string) bool { return strings.HasPrefix(address, "s3://") }
+func isBucket(address string) bool { return strings.HasPrefix(strings.ToLower(address), "s3://") }
 
 // FindCredentials chooses the variables for a backup address, and gives them to this process. The shell's variables win
 // over the node's. Unless the shell has credentials, a terminal is asked for them. A script is asked only if the node

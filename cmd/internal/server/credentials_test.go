@@ -83,3 +83,27 @@ func TestATrialReadsNoneOfRootsFilesForAmazon(t *testing.T) {
 		}
 	}
 }
+
+func TestTheShopGetsNoVariableOfTheBucket(t *testing.T) {
+	const ofBucket = "AWS_ACCESS_KEY_ID=a HTTPS_PROXY=user:password@proxy no_proxy=x SSL_CERT_FILE=/ca"
+	useShell(t, ofBucket+" LANG=C")
+
+	environment := environWithoutStore()
+	for entry := range strings.FieldsSeq(ofBucket) {
+		if slices.Contains(environment, entry) {
+			t.Errorf("the shop gets %s", entry)
+		}
+	}
+	if !slices.Contains(environment, "LANG=C") {
+		t.Error("another variable was dropped")
+	}
+}
+
+func TestASessionTokenIsRefusedForASchemeInUpperCase(t *testing.T) {
+	useShell(t, "AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b AWS_SESSION_TOKEN=c "+chosenVariable+"=yes")
+
+	err := Prompt{}.FindCredentials(t.Context(), "S3://backups?endpoint=127.0.0.1:1")
+	if !errors.Is(err, errSessionToken) {
+		t.Errorf("got %v", err)
+	}
+}

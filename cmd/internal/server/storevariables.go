@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/parterre/parterre/internal/osuser"
 )
@@ -73,6 +74,15 @@ func StoreVariables() map[string]string {
 		}
 	}
 	return values
+}
+
+// environWithoutStore returns the environment of this process without the variables of the list.
+func environWithoutStore() []string {
+	names := slices.Concat(storeVariables...)
+	return slices.DeleteFunc(os.Environ(), func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return slices.Contains(names, name)
+	})
 }
 
 // hasOwn reports whether this process decides a variable. An empty value says that the host needs none, such as no

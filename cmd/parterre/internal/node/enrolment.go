@@ -52,7 +52,7 @@ func (c *Config) enrolment(r *reloader) *enrol.Server {
 // shared returns the settings together with the secrets that they need.
 func (c *Config) shared(settings map[string]string) (enrol.Shared, error) {
 	s := enrol.Shared{Settings: settings, Files: map[string]string{}, HTTPNames: c.HTTPNames}
-	if strings.HasPrefix(c.Archive, "s3:") {
+	if strings.HasPrefix(strings.ToLower(c.Archive), "s3:") {
 		s.Environment = server.StoreVariables() // only root reads the service's file of variables
 	}
 

@@ -46,6 +46,7 @@ func parseBackupAddress(text string) (backupAddress, error) {
 		return "", errors.New("write s3://bucket/path without credentials, or a directory as /mnt/backup")
 	}
 
+	text = u.Scheme + text[len(u.Scheme):] // url.Parse gives the scheme in lower case
 	return backupAddress(text), archive.CheckAddress(text)
 }
 

@@ -88,7 +88,8 @@ func (s *setupRun) beginSending(ctx context.Context, address backupAddress) erro
 	if err != nil {
 		return err
 	}
-	if s.hasBackupFlag() && len(members.voters) == 1 { // else another node may lead, which has no address yet
+	isOnlyVoter := len(members.voters) == 1 && !s.isGateway()
+	if s.hasBackupFlag() && isOnlyVoter { // else another node may lead, which has no address yet
 		if err := s.awaitArchive(ctx, address); err != nil {
 			return err
 		}
@@ -103,7 +104,11 @@ func (s *setupRun) beginSending(ctx context.Context, address backupAddress) erro
 		return fmt.Errorf("the copy %s would not open the archive: %w", sent.name, err)
 	}
 
-	fmt.Fprintf(s.out, "Backups go to %s. This host's node has written and read there.\n", address)
+	if s.isGateway() {
+		fmt.Fprintf(s.out, "This host's copies go to %s. Its node is a gateway, and archives nothing.\n", address)
+	} else {
+		fmt.Fprintf(s.out, "Backups go to %s. This host's node has written and read there.\n", address)
+	}
 	fmt.Fprintln(s.out, "A copy of this server is there, and is renewed every hour.")
 	fmt.Fprint(s.out, checkResult)
 	s.printUncheckedHosts(members)
@@ -136,9 +141,9 @@ func (s *setupRun) awaitArchive(ctx context.Context, address backupAddress) erro
 }
 
 // checkCopyOpensArchive returns an error unless the keys in a copy that was sent and read back open the node's
-// archive. It returns a line that says what this host could check, or "" for a plain archive.
+// archive. It returns a line that says what this host could check, or "" for a plain archive or a gateway.
 func (s *setupRun) checkCopyOpensArchive(ctx context.Context, sent *serverCopy) (string, error) {
-	if !s.settings.EncryptsArchive() {
+	if !s.settings.EncryptsArchive() || s.isGateway() {
 		return "", nil
 	}
 

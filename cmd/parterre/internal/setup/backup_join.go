@@ -11,8 +11,8 @@ import (
 // This file checks that a host can use the cluster's backup address, before it joins that cluster.
 
 // checkClusterBackup chooses this host's variables, and returns an error unless it can use the cluster's address with
-// them. It only warns if the member cannot use the address either, so that a lost node can be replaced while the store
-// is down.
+// them. If the member cannot use the address, it only warns, so that a lost node can be replaced while the store is
+// down. It does not even try then: an access to a share that hangs never returns.
 func (s *setupRun) checkClusterBackup(ctx context.Context, answer *enrol.Answer) error {
 	address := backupAddress(answer.Settings["archive"])
 	if !address.isSet() {
@@ -22,12 +22,14 @@ func (s *setupRun) checkClusterBackup(ctx context.Context, answer *enrol.Answer)
 		return err
 	}
 
-	err := s.tryClusterAddress(ctx, address)
-	if err == nil {
+	if answer.CannotArchive {
+		fmt.Fprintf(s.out, "Warning: the member that was asked cannot archive, so this host joins without trying %s.\n",
+			address)
 		return nil
 	}
-	if answer.CannotArchive {
-		fmt.Fprintf(s.out, "Warning: neither this host nor the member that it has asked can archive: %v\n", err)
+
+	err := s.tryClusterAddress(ctx, address)
+	if err == nil {
 		return nil
 	}
 	return fmt.Errorf("backups would stop while this host leads: %w\nA host that joins takes a member's key and proxy, "+

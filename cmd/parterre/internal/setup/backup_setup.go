@@ -7,10 +7,12 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
+	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/osuser"
 )
 
@@ -105,6 +107,16 @@ func checkNoBackupVariables() error {
 // checkMayRestartNode returns an error if a voter is down, since the others must keep a majority during the restart.
 func (s *setupRun) checkMayRestartNode(ctx context.Context) error {
 	members, _ := s.readMembership(ctx) // a node that does not answer loses nothing by a restart
+	return s.checkRestartKeepsMajority(members)
+}
+
+func (s *setupRun) checkRestartKeepsMajority(members membership) error {
+	isThisNode := func(m client.Member) bool { return m.Node == s.nodeName() }
+	isLearner := slices.ContainsFunc(slices.Concat(members.caughtUp, members.behind), isThisNode)
+	if isLearner || s.isGateway() { // no majority counts on them
+		return nil
+	}
+
 	for _, m := range members.voters {
 		if !m.Reachable {
 			return fmt.Errorf("%s does not answer, so restarting this node could stop sales: start or replace %[1]s first", m.Node)

@@ -16,6 +16,7 @@ func TestBackupAddressesAreReadAsTyped(t *testing.T) {
 		"s3://backups/tickets/?endpoint=127.0.0.1:1": "s3://backups/tickets/id?endpoint=127.0.0.1:1",
 		"/mnt/100% #1?/":  "file:///mnt/100%25%20%231%3F/id",
 		"file:///mnt/nas": "file:///mnt/nas/id",
+		"S3://backups/Tickets?endpoint=127.0.0.1:1": "s3://backups/Tickets/id?endpoint=127.0.0.1:1",
 	} {
 		if got, err := parseBackupAddress(text); err != nil || got.forCluster("id") != want {
 			t.Errorf("%q gives %q, %v", text, got, err)

@@ -43,8 +43,11 @@ func (s *setupRun) checkTrial(ctx context.Context) error {
 	return errMakesNoTrial
 }
 
-// awaitTrial waits until this host's node has shown that it can archive.
+// awaitTrial waits until this host's node has shown that it can archive. A gateway never archives.
 func (s *setupRun) awaitTrial(ctx context.Context) error {
+	if s.isGateway() {
+		return nil
+	}
 	if err := s.checkTrial(ctx); errors.Is(err, errMakesNoTrial) {
 		return err
 	}
@@ -56,9 +59,17 @@ func (s *setupRun) awaitTrial(ctx context.Context) error {
 		return nil
 	}
 
-	return fmt.Errorf("this host's node has failed its trial of the backup address: %s.\n"+
-		"Once that is mended, this restarts the node: sudo parterre setup --backup '%s'",
-		s.trialFailure(ctx, err), s.archiveAddress())
+	return fmt.Errorf("this host's node has failed its trial of the backup address: %s.\n%s",
+		s.trialFailure(ctx, err), trialRemedy(s.archiveAddress(), server.Exists(server.UnfinishedRestore)))
+}
+
+// trialRemedy says how to go on after a failed trial. `setup --backup` is refused until a restore has finished.
+func trialRemedy(address backupAddress, isRestoring bool) string {
+	if isRestoring {
+		return "Mend that (the node's key and proxy are in " + server.Environment + "), run " +
+			"`sudo systemctl restart parterre`, and repeat the restore's command"
+	}
+	return fmt.Sprintf("Once that is mended, this restarts the node: sudo parterre setup --backup '%s'", address)
 }
 
 // trialFailure returns the cause that this host's node reports, or else the text of err.
@@ -137,7 +148,7 @@ func (ms *membership) holdBackUnproven(status *client.ClusterStatus) {
 func (s *setupRun) printUncheckedHosts(members membership) {
 	var others []string
 	for _, m := range slices.Concat(members.voters, members.caughtUp, members.behind) {
-		if m.Node != s.nodeName() {
+		if s.isGateway() || m.Node != s.nodeName() {
 			others = append(others, m.Node)
 		}
 	}
@@ -150,3 +161,5 @@ func (s *setupRun) printUncheckedHosts(members membership) {
 
 // nodeName returns the name of this host's node. The settings of a single server have none.
 func (s *setupRun) nodeName() string { return cmp.Or(s.settings["node"], firstNode) }
+
+func (s *setupRun) isGateway() bool { return s.settings["role"] == string(cluster.RoleGateway) }
