@@ -14,7 +14,10 @@ import (
 
 // This file asks systemd about this host's node, which cannot report that it is dead, or that it keeps crashing.
 
-const readJournal = "`sudo journalctl -u parterre -n 20` says why"
+const (
+	serviceIntro = ".\nThis host's service parterre "
+	readJournal  = "`sudo journalctl -u parterre -n 20` says why"
+)
 
 // A service is in a crash loop if systemd has restarted it loopRestarts times, and it has run for less than loopUptime.
 const (
@@ -42,22 +45,43 @@ func (c *AskConfig) silentServiceHint(ctx context.Context) string {
 		return ""
 	}
 
-	const intro = ".\nThis host's service parterre "
-	switch state := server.NodeProperty(ctx, "ActiveState"); state {
-	case "":
+	state := server.NodeProperty(ctx, "ActiveState")
+	if state == "" {
 		return ""
-	case "activating": // the unit's type is exec, so it has this state only between a failure and the next start
-		return intro + "has failed, and systemd keeps starting it (activating): " + readJournal
-	case "failed":
-		return intro + "has failed: " + readJournal + ". Correct that, and run `sudo systemctl start parterre`"
-	case "inactive":
-		return intro + "is stopped (inactive): " + readJournal + ". `sudo systemctl start parterre` starts it"
-	default:
-		if !c.isStatus { // the request may only have waited for a majority
-			return ""
-		}
-		return intro + "is " + state + ", but does not answer: " + readJournal
 	}
+	if isReplaced(server.Replaced, serviceData()) {
+		return serviceIntro + "must not run: " + server.ErrReplaced.Error()
+	}
+	return c.describeService(state)
+}
+
+// isReplaced reports whether the host or its node has recorded that another server has taken its place. A file that the
+// caller may not look for does not count.
+func isReplaced(hostRecord, dataDir string) bool {
+	_, hostErr := os.Stat(hostRecord)
+	_, nodeErr := os.Stat(filepath.Join(dataDir, node.ReplacedFile))
+	return hostErr == nil || nodeErr == nil
+}
+
+// describeService returns the hint for a state that systemd reports.
+func (c *AskConfig) describeService(state string) string {
+	switch state {
+	case "activating": // the unit's type is exec, so it has this state only between a failure and the next start
+		return serviceIntro + "has failed, and systemd keeps starting it (activating): " + readJournal
+	case "failed":
+		return serviceIntro + "has failed: " + readJournal + ". Correct that, and run `sudo systemctl start parterre`"
+	case "inactive":
+		return serviceIntro + "is stopped (inactive): " + readJournal + ". `sudo systemctl start parterre` starts it"
+	}
+
+	if !c.isStatus { // the request may only have waited for a majority
+		return ""
+	}
+	if c.runningSocket() == "" {
+		return serviceIntro + "is " + state + ", but its socket could not be opened: run this command with sudo, or " +
+			"name the node's address with --endpoints"
+	}
+	return serviceIntro + "is " + state + ", but does not answer: " + readJournal
 }
 
 // checkCrashLoop returns an error if this host's service answers only between two crashes.

@@ -33,8 +33,9 @@ func newStatus(std cli.Streams) *cobra.Command {
 	c := &statusConfig{AskConfig: AskConfig{isStatus: true}}
 	cmd := c.command(std, "status", "Show nodes, partitions, leaders and lag", cobra.NoArgs, c.status)
 	cmd.Long = "Show nodes, partitions, leaders and lag, as one node sees them, and each problem with its remedy.\n" +
-		"Exit code 0: all is well, or there are only notes; 1: a node is unreachable or waits for others, a partition\n" +
-		"has no leader or is halted, or a node warns, as about disks, links or backups; 3: no node answered."
+		"Exit code 0: all is well, or there are only notes; 1: a node is unreachable or waits for others, a voter is\n" +
+		"not ready, a partition has no leader or is halted, or a node warns, as about disks, links or backups;\n" +
+		"3: no node answered."
 
 	c.Register(cmd.Flags(), 5*time.Second, "give up after this long")
 	c.RegisterOutput(cmd.Flags())
@@ -70,8 +71,9 @@ func (c *statusConfig) status(ctx context.Context, api *client.Client, _ []strin
 	c.noteIgnored(seen)
 
 	printErr := c.Print(out, seen, func(out io.Writer) error { return printStatus(out, seen) })
+	unready := checkVotersAreReady(ctx, api, seen)
 	// Fail returns nil if there is no error.
-	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen), c.checkCrashLoop(ctx)))
+	return cli.Fail(cli.ExitFailure, errors.Join(printErr, troubles(seen), unready, c.checkCrashLoop(ctx)))
 }
 
 func printStatus(w io.Writer, s *client.ClusterStatus) error {

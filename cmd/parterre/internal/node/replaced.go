@@ -36,8 +36,8 @@ const (
 	// within a second.
 	StopTime = markPoll + maxReplacedDrain + 4*time.Second
 
-	// replacedFile, in the data directory, says that this node has seen the mark.
-	replacedFile = "replaced"
+	// ReplacedFile, in the data directory, says that this node has seen the mark.
+	ReplacedFile = "replaced"
 )
 
 // fencedError says that the fence keeps this node from running. A restart would not help.
@@ -167,7 +167,7 @@ func (w *markWatch) forget(ctx context.Context) {
 	}
 }
 
-func (w *markWatch) file() string { return filepath.Join(w.dataDir, replacedFile) }
+func (w *markWatch) file() string { return filepath.Join(w.dataDir, ReplacedFile) }
 
 func (w *markWatch) hasFoundMark() bool {
 	select {

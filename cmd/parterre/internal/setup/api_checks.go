@@ -20,7 +20,7 @@ func (s *setupRun) checkAPIMove(ctx context.Context) error {
 		return nil
 	}
 
-	list, err := s.api.Members(ctx)
+	list, err := s.currentMembers(ctx)
 	if err != nil {
 		return fmt.Errorf("this host's node does not answer (%w), so its API cannot be moved safely: run `systemctl "+
 			"start parterre`. If it cannot start, correct http in its settings", err)

@@ -27,10 +27,11 @@ func TestTheAPIMovesOnlyWithKeysAndWithoutLeavingAShop(t *testing.T) {
 		}
 		s.settings = server.Settings{"peer": "10.0.0.2:7080", "http": "10.0.0.2:8080", "trusted-proxies": c.proxies}
 
-		// One answer serves as the members and as the access mode.
+		// One answer serves as the readiness, the members and the access mode.
 		api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 			w.Header().Set("Content-Type", "application/json")
-			fmt.Fprintf(w, `{"mode": %q, "node_mode": %q, "members": [{"peer": "10.0.0.1:7080"}]}`, c.mode, c.nodeMode)
+			fmt.Fprintf(w, `{"status": "ready", "mode": %q, "node_mode": %q, "members": [{"peer": "10.0.0.1:7080"}]}`,
+				c.mode, c.nodeMode)
 		}))
 		t.Cleanup(api.Close)
 		if s.api, err = client.New(client.Options{Endpoints: []string{api.URL}}); err != nil {

@@ -85,7 +85,7 @@ func (s *setupRun) checkEncryption(ctx context.Context) error {
 // checkOtherNodesCanEncrypt returns an error if another node may be unable to continue an encrypted archive, as it must
 // when it leads.
 func (s *setupRun) checkOtherNodesCanEncrypt(ctx context.Context) error {
-	status, err := s.api.Cluster(ctx)
+	status, err := s.currentStatus(ctx)
 	if err != nil { // if the node does not answer, the others' versions cannot be checked
 		return nil
 	}

@@ -120,6 +120,9 @@ func (c *backupConfig) explainKeyMismatch(err error) error {
 
 // awaitSnapshots waits until the node's snapshots cover everything that was decided before the call.
 func (c *backupConfig) awaitSnapshots(ctx context.Context, api *client.Client, keys *disk.Keys) error {
+	if err := awaitCatchUp(ctx, api); err != nil {
+		return err
+	}
 	before, err := api.Cluster(ctx)
 	if err != nil {
 		return err

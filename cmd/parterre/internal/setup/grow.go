@@ -43,7 +43,7 @@ func (s *setupRun) checkGrowingAgain(ctx context.Context) error {
 
 // checkSingleNode returns an error unless the node runs alone, can make tokens, and demands keys from other hosts.
 func (s *setupRun) checkSingleNode(ctx context.Context) error {
-	status, err := s.api.Cluster(ctx)
+	status, err := s.currentStatus(ctx)
 	switch {
 	case err != nil:
 		return fmt.Errorf("this server's node does not answer (%w): run `systemctl start parterre`", err)

@@ -79,7 +79,7 @@ func (ms membership) hasVoter(name string) bool {
 }
 
 func (s *setupRun) readMembership(ctx context.Context) (membership, error) {
-	list, err := s.api.Members(ctx)
+	list, err := s.currentMembers(ctx)
 	if err != nil {
 		return membership{}, err
 	}
