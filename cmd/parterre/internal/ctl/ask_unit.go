@@ -52,7 +52,19 @@ func (c *AskConfig) silentServiceHint(ctx context.Context) string {
 	if isReplaced(server.Replaced, serviceData()) {
 		return serviceIntro + "must not run: " + server.ErrReplaced.Error()
 	}
+	if state != "active" && awaitsSetup(serviceData()) {
+		return serviceIntro + "has the data of a new cluster, and does not run yet: `sudo parterre setup` starts it"
+	}
 	return c.describeService(state)
+}
+
+// awaitsSetup reports whether `recover` or `restore` has written a data directory, and no setup has let it start.
+func awaitsSetup(dataDir string) bool {
+	note, err := node.ReadUnfenced(dataDir)
+	if err != nil {
+		return false // only root can read the directory
+	}
+	return note != nil && !note.MayStart
 }
 
 // isReplaced reports whether the host or its node has recorded that another server has taken its place. A file that the

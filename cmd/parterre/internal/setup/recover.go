@@ -190,15 +190,15 @@ func (c *successorConfig) found(
 	}
 
 	_, err = fmt.Fprintf(out, `
-%s holds the new cluster %s, made from %s. Start its first node:
+%s holds the new cluster %s, made from %s.
+On a host from 'parterre setup', or after 'setup --backup': make that directory the service's data directory, and run
+'sudo parterre setup'. It stops the former cluster through the backup address, and starts the node.
+On any other host, start the first node by hand:
   parterre serve --node %s --peer %s --data %s …
 Then each other one, with an empty data directory, under its old name or a new one:
   parterre serve --node NAME --peer HOST:PORT --join %[5]s …
   parterre member add NAME --peer HOST:PORT --wait
   parterre member promote NAME
-On a host from 'parterre setup', do this instead: make that directory the service's data directory, and run
-'sudo parterre setup'. It stops the former cluster through the backup address, starts the node, and prints the
-command for the other hosts. After 'setup --backup', a hand-made node needs that command, too.
 `, s.Dir, id, r.Cluster(), s.Self.Node, s.Self.Peer, s.Dir)
 	return err
 }
