@@ -283,6 +283,12 @@ func (s *segments) rest(ctx context.Context) error {
 	}
 	for full := true; full && err == nil; {
 		full, err = s.ship(ctx)
+
+		// A follower's snapshot may differ from the leader's, and would begin a second chain beside the leader's.
+		if _, leads := s.leads(); leads && errors.Is(err, raftlog.ErrLogGap) {
+			full = true
+			err = s.skip(ctx)
+		}
 	}
 	return err
 }

@@ -138,6 +138,24 @@ func TestNodesThatStopShipWhatIsLeft(t *testing.T) {
 	})
 }
 
+// The log of a restored node begins after a snapshot.
+func TestALeaderThatStopsBeforeItsFirstTurnShipsTheSnapshot(t *testing.T) {
+	play(t, Options{}, func(s *stage) {
+		s.stop()
+		synctest.Wait()
+		s.log.sell(5)
+		cut := s.replicas[0].RequestSnapshot()
+		s.replicas[0].cut.Store(cut)
+		s.log.sell(5)
+
+		s.shippers[0].Finish(s.t.Context())
+		spans := s.partition().Spans()
+		if len(spans) != 1 || spans[0].First != cut || spans[0].Last != s.log.committed() {
+			t.Errorf("the archive has %+v, want the entries %d to %d", spans, cut, s.log.committed())
+		}
+	})
+}
+
 func TestAnAccessMayFollowAnotherAtOnce(t *testing.T) {
 	a := newAccess()
 	for range 20_000 {
