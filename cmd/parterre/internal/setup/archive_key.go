@@ -86,6 +86,9 @@ func (s *setupRun) checkEncryption(ctx context.Context) error {
 // when it leads.
 func (s *setupRun) checkOtherNodesCanEncrypt(ctx context.Context) error {
 	status, err := s.currentStatus(ctx)
+	if errors.Is(err, errNotCaughtUp) {
+		return err
+	}
 	if err != nil { // if the node does not answer, the others' versions cannot be checked
 		return nil
 	}

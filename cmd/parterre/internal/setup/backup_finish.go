@@ -89,7 +89,8 @@ func (s *setupRun) beginSending(ctx context.Context, address backupAddress) erro
 		return err
 	}
 	isOnlyVoter := len(members.voters) == 1 && !s.isGateway()
-	if s.hasBackupFlag() && isOnlyVoter { // else another node may lead, which has no address yet
+	// Among several voters, the leader may have no address yet. A host that joins does not lead.
+	if isOnlyVoter && s.token == nil {
 		if err := s.awaitArchive(ctx, address); err != nil {
 			return err
 		}

@@ -106,7 +106,13 @@ func checkNoBackupVariables() error {
 
 // checkMayRestartNode returns an error if a voter is down, since the others must keep a majority during the restart.
 func (s *setupRun) checkMayRestartNode(ctx context.Context) error {
-	members, _ := s.readMembership(ctx) // a node that does not answer loses nothing by a restart
+	members, err := s.readMembership(ctx)
+	if errors.Is(err, errNotCaughtUp) { // it may be part of the majority already
+		return err
+	}
+	if err != nil {
+		return nil // a node that does not answer loses nothing by a restart
+	}
 	return s.checkRestartKeepsMajority(members)
 }
 

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -21,6 +22,8 @@ const (
 	maxCatchUpWait = 10 * time.Second
 )
 
+var errNotCaughtUp = errors.New("the node has not caught up since its start")
+
 // awaitCatchUp waits until the node has applied everything that was decided before its start.
 func awaitCatchUp(ctx context.Context, api *client.Client) error {
 	isCaughtUp := func(c client.Check) bool { return c.Check == cluster.CheckCaughtUp && c.OK }
@@ -36,8 +39,7 @@ func awaitCatchUp(ctx context.Context, api *client.Client) error {
 		}
 
 		if wasCutShort || !ctl.Sleep(ctx, catchUpPoll) {
-			return cli.Fail(cli.ExitFailure, fmt.Errorf("the node has not caught up since its start (%w): "+
-				"`parterre status` says why", ctx.Err()))
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("%w (%w): `parterre status` says why", errNotCaughtUp, ctx.Err()))
 		}
 	}
 }

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -64,5 +65,26 @@ func TestABackupFailsIfTheNodeDoesNotCatchUp(t *testing.T) {
 	})
 	if err := new(backupConfig).awaitSnapshots(ctx, api, nil); !strings.Contains(fmt.Sprint(err), "has not caught up") {
 		t.Error(err)
+	}
+}
+
+func TestASetupRestartsNoNodeThatIsStillCatchingUp(t *testing.T) {
+	s := &setupRun{}
+	for name, check := range map[string]func(context.Context) error{
+		"restart": s.checkMayRestartNode, "encryption": s.checkOtherNodesCanEncrypt,
+	} {
+		ctx, cancel := context.WithCancel(t.Context())
+		var looks atomic.Int32
+		s.api = startingNode(t, func() bool {
+			if looks.Add(1) == 2 {
+				cancel()
+			}
+			return false
+		})
+
+		if err := check(ctx); !errors.Is(err, errNotCaughtUp) {
+			t.Errorf("the check of the %s returns %v", name, err)
+		}
+		cancel()
 	}
 }

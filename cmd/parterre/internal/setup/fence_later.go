@@ -120,8 +120,12 @@ func (l laterEntries) String() string {
 // printLater names the commands that list the orders which the new cluster lacks. advice says what to do with them.
 func (f *clusterFence) printLater(all []laterEntries, advice string) {
 	for _, later := range all {
+		todo := advice
+		if later.mayBeResold {
+			todo = "A cluster has run without them, and may have sold their seats again."
+		}
 		fmt.Fprintf(f.out, "ORDERS MAY BE MISSING: %s.\n%s This lists them:\n  parterre restore --from %s --at %s\n",
-			later, advice, quoteForShell(f.address.forCluster(later.cluster)), formatMoment(later.sinceMillis))
+			later, todo, quoteForShell(f.address.forCluster(later.cluster)), formatMoment(later.sinceMillis))
 	}
 }
 

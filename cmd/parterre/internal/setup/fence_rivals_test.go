@@ -135,3 +135,12 @@ func TestASecondRecoveryInheritsTheUncheckedAncestor(t *testing.T) {
 		}
 	}
 }
+
+func TestLaterOrdersWhoseSeatsMayBeResoldAreCalledSo(t *testing.T) {
+	var out strings.Builder
+	f := &clusterFence{out: &out, address: "file:///mnt/backup"}
+	f.printLater([]laterEntries{{cluster: "a", mayBeResold: true}}, settleBeforeSale)
+	if !strings.Contains(out.String(), "may have sold their seats again") {
+		t.Error(out.String())
+	}
+}
