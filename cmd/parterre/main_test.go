@@ -83,7 +83,7 @@ func startNodesWith(t *testing.T, count int, argsOf func(node string) []string) 
 	}
 	p := &processes{}
 	p.Cluster, err = nodes.Start(nodes.Options{
-		Binary: first, Dir: filepath.Join(t.TempDir(), "nodes"), Count: count,
+		Binary: first, Dir: filepath.Join(shortTempDir(t), "nodes"), Count: count,
 		Args: []string{"--log-format", "text"}, ArgsOf: argsOf,
 		Output: func(node, line string) {
 			p.mu.Lock()
@@ -212,4 +212,13 @@ func TestExitCodes(t *testing.T) {
 			t.Errorf("%v: exit code %d, want %d (%s)", test.args, got, test.want, errs.String())
 		}
 	}
+}
+
+// shortTempDir works like t.TempDir, but leaves the test's name out: a socket's path may have only 107 bytes.
+func shortTempDir(t *testing.T) string {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "parterre")
+	noError(t, err)
+	t.Cleanup(func() { noError(t, os.RemoveAll(dir)) })
+	return dir
 }

@@ -126,6 +126,7 @@ var printedListCommand = regexp.MustCompile(`(?m)^    parterre (restore .*)$`)
 // wantLeftOut runs a restore, and then the commands that it prints. They must list the orders with these references.
 func wantLeftOut(t *testing.T, want string, args ...string) {
 	t.Helper()
+	args = append(args, "--node", "n1", "--peer", freeAddress(t), "--data", t.TempDir())
 	_, printed := parterre(t, cli.ExitOK, "", args...)
 	commands := printedListCommand.FindAllStringSubmatch(printed, -1)
 
