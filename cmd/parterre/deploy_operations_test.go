@@ -24,7 +24,7 @@ type operators struct {
 var onHosts = []string{
 	"Set up three hosts", "Replace a lost node", "TLS and certificates", "Replace the authority",
 	"Start a cluster from setup again", "Encrypt a running cluster's disks", "Encrypt an existing archive",
-	"Rehearse a restore",
+	"Rehearse a restore", "DNS names and a second interface",
 }
 
 // TestDeployCommandsOfTheOperatorsPage runs every command of the operators' guides as written, and starts each section
