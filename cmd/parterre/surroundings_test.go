@@ -22,7 +22,7 @@ import (
 )
 
 // surroundings are faults of a node's host that a test cannot cause without root. The node's process reads them from a
-// file beside its data directory. Those of the network need the flag --fault-disk.
+// file beside its data directory. Network faults need the flag --fault-disk.
 type surroundings struct {
 	Closed []string       // the nodes to which a firewall lets no connection through
 	Narrow []string       // the nodes to which only small packets get through, as with a wrong MTU

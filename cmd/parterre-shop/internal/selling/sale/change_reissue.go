@@ -49,7 +49,7 @@ func (s *Sale) reissue(ctx context.Context, p *Purchase) (jobs.Next, error) {
 			return err
 		}
 
-		// What the buyer has answered to an event's questions is stored by ticket, and must follow the new names.
+		// The buyer's answers to an event's questions are stored by ticket, and must follow the new names.
 		if err := s.renameAnswers(ctx, tx, p, moves); err != nil {
 			return err
 		}
