@@ -2,7 +2,6 @@ package ctl
 
 import (
 	"context"
-	"fmt"
 	"io"
 	"time"
 
@@ -20,26 +19,6 @@ func newEvent(std cli.Streams) *cobra.Command {
 		newState(std), newPrices(std), newEventOffers(std),
 		newDelete(std, "EVENT", "Delete an event that is no longer in use", (*client.Client).DeleteEvent))
 	return root
-}
-
-// newState creates `parterre event state`, which stops at the first event that it cannot change.
-func newState(std cli.Streams) *cobra.Command {
-	c := &AskConfig{}
-	set := func(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-		state, events := args[0], args[1:]
-		for _, event := range events {
-			if _, err := api.PatchEvent(ctx, event, client.Settings{State: state}); err != nil {
-				return fmt.Errorf("%s: %w", event, err)
-			}
-			fmt.Fprintln(out, event, state)
-		}
-		return nil
-	}
-
-	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
-		cobra.MinimumNArgs(2), set)
-	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
-	return cmd
 }
 
 // newDelete creates a command that deletes something from the cluster by name. what stands for that name in the usage

@@ -1,0 +1,97 @@
+package ctl
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+const (
+	stateCancelled = "cancelled"
+	// maxStateAttempts limits how often an event's state is sent while others change the event's settings.
+	maxStateAttempts = 10
+)
+
+// stateConfig holds the settings of `parterre event state`.
+type stateConfig struct {
+	AskConfig
+	revive bool
+}
+
+// newState creates `parterre event state`.
+func newState(std cli.Streams) *cobra.Command {
+	c := &stateConfig{}
+	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
+		cobra.MinimumNArgs(2), c.set)
+	cmd.Flags().BoolVar(&c.revive, "revive", false,
+		"also change cancelled events, although their buyers may have been refunded")
+	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
+	return cmd
+}
+
+// set checks all events before it changes any. It then stops at the first event that it cannot change.
+func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
+	state, events := args[0], args[1:]
+	versions, err := c.check(ctx, api, state, events)
+	if err != nil {
+		return fmt.Errorf("%w\nNo event was changed", err)
+	}
+
+	for _, event := range events {
+		if err := c.setOne(ctx, api, state, event, versions[event]); err != nil {
+			return fmt.Errorf("%s: %w", event, err)
+		}
+		fmt.Fprintln(out, event, state)
+	}
+	return nil
+}
+
+// check returns the version of each event's settings, or an error if an event must not get the state.
+func (c *stateConfig) check(
+	ctx context.Context, api *client.Client, state string, events []string,
+) (map[string]uint32, error) {
+	versions := map[string]uint32{}
+	var cancelled []string
+	for _, event := range events {
+		e, err := api.Event(ctx, event, client.Strong())
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", event, err)
+		}
+		versions[event] = e.Version
+		if e.State == stateCancelled && state != stateCancelled && !c.revive {
+			cancelled = append(cancelled, event)
+		}
+	}
+
+	if len(cancelled) > 0 {
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("these events are cancelled, and their buyers may have been "+
+			"refunded: %s\nLeave them out, or add --revive if they take place after all", strings.Join(cancelled, " ")))
+	}
+	return versions, nil
+}
+
+// setOne changes an event only at a version that was checked, since the event may be cancelled at any moment.
+func (c *stateConfig) setOne(ctx context.Context, api *client.Client, state, event string, version uint32) error {
+	for attempt := 1; ; attempt++ {
+		_, err := api.PatchEvent(ctx, event, client.Settings{State: state, IfVersion: version})
+		if client.CodeOf(err) == client.CodeUpgradePending { // a level without versions has no cancelled events
+			_, err = api.PatchEvent(ctx, event, client.Settings{State: state})
+		}
+		if client.CodeOf(err) != client.CodeVersionChanged || attempt == maxStateAttempts {
+			return err
+		}
+
+		versions, err := c.check(ctx, api, state, []string{event})
+		if err != nil {
+			return err
+		}
+		version = versions[event]
+	}
+}

@@ -1,0 +1,57 @@
+package ctl
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func TestAStateIsSetOnlyAtACheckedVersion(t *testing.T) {
+	for name, test := range map[string]struct {
+		meanwhile string // the state at version 2, which the event gets after the first read
+		refusal   string // of a request with another version
+		want      string
+	}{
+		"other settings change":    {"paused", client.CodeVersionChanged, "on_sale"},
+		"the event is cancelled":   {"cancelled", client.CodeVersionChanged, "cancelled"},
+		"the level has no version": {"paused", client.CodeUpgradePending, "on_sale"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			event := client.Event{State: "paused", Version: 1}
+			node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodGet {
+					_ = json.NewEncoder(w).Encode(event)
+					event = client.Event{State: test.meanwhile, Version: 2}
+					return
+				}
+
+				var patch client.Settings
+				_ = json.NewDecoder(r.Body).Decode(&patch)
+				if patch.IfVersion != 0 && patch.IfVersion != event.Version {
+					w.Header().Set("Content-Type", "application/problem+json")
+					w.WriteHeader(http.StatusConflict)
+					fmt.Fprintf(w, `{"status":409,"code":%q}`, test.refusal)
+					return
+				}
+				event.State = patch.State
+				fmt.Fprint(w, "{}")
+			}))
+			api, err := client.New(client.Options{Endpoints: []string{node.URL}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer api.Close()
+
+			err = new(stateConfig).set(t.Context(), api, []string{"on_sale", "gala"}, io.Discard)
+			node.Close()
+			if event.State != test.want || (err == nil) != (test.want == "on_sale") {
+				t.Errorf("the event is %s, want %s: %v", event.State, test.want, err)
+			}
+		})
+	}
+}
