@@ -24,12 +24,13 @@ type Successor struct {
 	Dir  string // must be empty or not exist
 	Self raftlog.Member
 	Keys *disk.Keys // encrypt the directory; nil = no encryption
-	// Pause takes all events off sale.
+	// Pause takes all events off sale. Events with offered tickets are paused even without it, since their withdrawals
+	// may be lost.
 	Pause bool
 }
 
 // skippedNumbers is added to each partition's log index and to each event's revision. It exceeds any number that the
-// former cluster can have used for lost data.
+// former cluster can have used for lost data. Package seatmap knows the offers from before a restore by this gap.
 const skippedNumbers = 1 << 32 // documented in docs/reference/changes.md; parterre-relay counts on it
 
 // unfinishedFile marks a new directory until it is complete.
@@ -119,12 +120,9 @@ func (r *Rebuilt) replaceRegisters(members *memberList) error {
 
 // writePartition writes the partition's directory.
 func (r *Rebuilt) writePartition(dir string, partition uint32, s Successor) error {
-	var pauses []raftlog.LogEntry
-	if s.Pause {
-		var err error
-		if pauses, err = r.pauseEntries(); err != nil {
-			return err
-		}
+	pauses, err := r.pauseEntries(s.Pause)
+	if err != nil {
+		return err
 	}
 
 	// No revision may be used twice. So the state learns the revisions that events reached after the restore point, in
@@ -141,8 +139,8 @@ func (r *Rebuilt) writePartition(dir string, partition uint32, s Successor) erro
 	}, pauses)
 }
 
-// pauseEntries returns the entries that take all events off sale.
-func (r *Rebuilt) pauseEntries() ([]raftlog.LogEntry, error) {
+// pauseEntries returns the entries that take all events off sale, or only the events with offered tickets.
+func (r *Rebuilt) pauseEntries(pausesAll bool) ([]raftlog.LogEntry, error) {
 	var commands []command.Command
 	after := ""
 	for {
@@ -157,7 +155,7 @@ func (r *Rebuilt) pauseEntries() ([]raftlog.LogEntry, error) {
 			if err != nil {
 				return nil, err
 			}
-			if view.Config().State == seatmap.SaleOn {
+			if view.Config().State == seatmap.SaleOn && (pausesAll || view.Offered() > 0) {
 				commands = append(commands, pauseCommand(e))
 				r.Paused = append(r.Paused, e.Key())
 			}

@@ -39,7 +39,7 @@ type Rebuilt struct {
 	NewestMillis int64
 	// Later is the error that kept OnLater from getting all changes after the restore point; nil = it got all of them.
 	Later error
-	// Paused are the events that Successor.Pause took off sale.
+	// Paused are the events that Found took off sale.
 	Paused []string
 
 	members, access raftlog.Register // the newest values, even from after the restore point

@@ -57,6 +57,10 @@ func (m *Map) configure(d *decision) Code {
 		return CodeOK // nothing changes, so the version stays
 	}
 
+	if code := m.checkOffersBeforeSale(d, next); code != CodeOK {
+		return code
+	}
+
 	everHeld := m.holds.high > 0
 	if next.Currency != m.config.Currency && everHeld {
 		return d.invalid("currency", "something was held already: make another event")

@@ -14,7 +14,8 @@ import (
 // confirm calls retake, which changes nothing until checkRetake has passed these steps:
 //  1. pickPast lists the places that the hold had.
 //  2. guard checks the buyer's limits, among them that of the waiting rooms (roomLimitOfRetake).
-//  3. checkReturn (reach.go) checks that the places are free.
+//  3. checkReturn (reach.go) checks that the places are free, and checkOffersBeforeRetake that no restore has put
+//     their offers in doubt.
 //  4. checkPartnersRetake checks that a partner, which is another seller, may still sell them.
 //  5. checkOldPrice refuses a very late payment if they have become dearer.
 //  6. checkHoldTotal compares the total with the one that the caller expects.
@@ -83,6 +84,9 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 		return code
 	}
 	if code := m.checkReturn(d, p, m.rosters.at(h.past).first); code != CodeOK {
+		return code
+	}
+	if code := m.checkOffersBeforeRetake(d, p); code != CodeOK {
 		return code
 	}
 

@@ -81,7 +81,7 @@ func TestOnlyAResaleEndsAnOfferedTicketInChangesAndLists(t *testing.T) {
 
 func TestARejoinTakesALostResaleBack(t *testing.T) {
 	s, event := startExchange(t)
-	s.offer(s.sell(event, "seller", "A-1-1"))
+	seller := s.offer(s.sell(event, "seller", "A-1-1"))
 	s.backUp()
 	s.sell(event, "buyer", "A-1-1")
 	s.copyAll()
@@ -94,7 +94,9 @@ func TestARejoinTakesALostResaleBack(t *testing.T) {
 	s.agrees(event)
 	wantCount(t, s.db, 1, `select count(*) from tickets where cancelled_at is null and resold = 0`)
 
+	s.withdraw(seller) // a restored event goes on sale only without its earlier offers
 	s.resume(event)
+	s.offer(seller)
 	s.sell(event, "next buyer", "A-1-1")
 	s.copyAll()
 	s.agrees(event)

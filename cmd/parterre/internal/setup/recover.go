@@ -119,10 +119,11 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 		return err
 	}
 
-	if !c.pause {
+	paused := pausedEvents(all)
+	if !c.pause && len(paused) == 0 {
 		return nil
 	}
-	return printHowToSellAgain(std.Out, pausedEvents(all))
+	return printHowToSellAgain(std.Out, paused)
 }
 
 // withRestoreAdvice adds the moment to restore to an error, if a rebuild met an entry that panics.
@@ -161,8 +162,8 @@ func (c *recoverConfig) askConsent(
 	if c.pause {
 		fmt.Fprintln(out, "The events that are on sale will be paused.")
 	} else {
-		fmt.Fprintln(out, "Events stay on sale: once the node starts, others can buy the seats of lost orders, and tickets\n"+
-			"whose withdrawal from resale is lost. To prevent that, stop here, and add --pause.")
+		fmt.Fprintln(out, "Events stay on sale: once the node starts, others can buy the seats of lost orders.\n"+
+			"To prevent that, stop here, and add --pause. Without it, only events with tickets on offer for resale are paused.")
 	}
 
 	fmt.Fprint(out, "To continue, type the time of the newest data: ")

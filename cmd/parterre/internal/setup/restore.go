@@ -210,8 +210,8 @@ func (c *restoreConfig) foundPaused(
 
 // lostChangesAdvice must come before any command that puts events on sale, since operators follow the output in order.
 const lostChangesAdvice = "If you have a relay, run `parterre-relay rejoin` before you start it.\n" +
-	"If fans resell tickets, offers that they had withdrawn may be open again.\n" +
-	"Repeat those withdrawals before the sale reopens, or the tickets can be resold against their owners' will."
+	"If fans resell tickets, their last withdrawals may be lost. So an event with open offers stays off sale until\n" +
+	"you have withdrawn them. Repeat its lost sales first, and then run `parterre order withdraw EVENT --all`."
 
 // printHowToSellAgain prints the steps that are due before the sale reopens, and then the command that reopens it.
 func printHowToSellAgain(out io.Writer, paused []string) error {
@@ -221,7 +221,7 @@ func printHowToSellAgain(out io.Writer, paused []string) error {
 	}
 
 	_, err := fmt.Fprintf(out,
-		"Events that were on sale are paused. With a shop, run parterre-shop recover, and repeat any rejoin.\n"+
+		"The events below were on sale, and are paused. With a shop, run parterre-shop recover, and repeat any rejoin.\n"+
 			"After the steps above, this puts them on sale again, on a node's machine:\n"+
 			"  parterre event state on_sale %s\n", strings.Join(paused, " "))
 	return err

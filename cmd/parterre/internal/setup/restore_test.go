@@ -61,7 +61,7 @@ func TestLaterOrdersCountASellersRefundAtTheResale(t *testing.T) {
 func wantAdviceBeforeSale(t *testing.T, out string) {
 	t.Helper()
 	before, _, found := strings.Cut(out, "event state on_sale gala\n")
-	if !found || !strings.Contains(before, "parterre-relay rejoin") || !strings.Contains(before, "those withdrawals") {
+	if !found || !strings.Contains(before, "parterre-relay rejoin") || !strings.Contains(before, "order withdraw EVENT --all") {
 		t.Errorf("the relay and the withdrawals must come before the sale:\n%s", out)
 	}
 }

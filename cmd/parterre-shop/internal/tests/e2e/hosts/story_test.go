@@ -182,7 +182,9 @@ func (s *story) checkNights() {
 func (s *story) sellAfter(lost *loss) {
 	s.cinemas.wantAsleep("after the restore", 0)
 	s.tout.tryDuringThePause()
-	s.tout.withdrawOffer()
+	s.tout.offerAfresh()
+	s.club.FollowFeedFromNow()
+	s.club.CloseExchange()
 	for _, o := range s.organisers {
 		o.reopen()
 	}
@@ -197,8 +199,6 @@ func (s *story) sellAfter(lost *loss) {
 	s.tout.tryToGetMore("after the restore")
 	s.tout.resellOffer()
 
-	s.club.FollowFeedFromNow()
-	s.club.CloseExchange()
 	s.club.SyncIdle()
 	s.club.SyncIdleAfresh()
 }

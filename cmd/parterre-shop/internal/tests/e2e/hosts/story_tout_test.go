@@ -154,6 +154,13 @@ func (t *tout) withdrawOffer() {
 	t.ok(t.api.Withdraw(t.t.Context(), clubNight, t.order.Order, client.OfferRequest{Tickets: []string{t.toWithdraw.Ticket}}))
 }
 
+// offerAfresh withdraws the offers from before the restore, and repeats the offer that the tout still wants.
+func (t *tout) offerAfresh() {
+	ctx := t.t.Context()
+	t.ok(t.api.Withdraw(ctx, clubNight, t.order.Order, client.OfferRequest{}))
+	t.ok(t.api.Offer(ctx, clubNight, t.order.Order, client.OfferRequest{Tickets: []string{t.toResell.Ticket}}))
+}
+
 // resellOffer lets another buyer take an offered seat, which ends the tout's ticket.
 func (t *tout) resellOffer() {
 	sale := t.sale(t.toResell.Seat)
@@ -188,6 +195,7 @@ func (t *tout) tryDuringThePause() {
 		{"a hold", client.CodeNotOnSale, errorOf(t.api.Hold(ctx, clubNight, wish))},
 		{"a sale", client.CodeNotOnSale, errorOf(t.api.Sell(ctx, clubNight, sale))},
 		{"the withdrawn seat", client.CodeNotOnSale, errorOf(t.api.Sell(ctx, clubNight, resale))},
+		{"the end of the pause", client.CodeInUse, errorOf(t.api.PatchEvent(ctx, clubNight, client.Settings{State: "on_sale"}))},
 	})
 }
 

@@ -1,0 +1,72 @@
+package seatmap
+
+import "fmt"
+
+// This file keeps the offers that a restored cluster has inherited from finding buyers. A restore may have lost an
+// offer's withdrawal, and nothing tells which offer that is. So all of them are "in doubt" until they end.
+//
+// The restore pauses the event, and the event cannot go on sale while it has such an offer. An override still sells
+// their places: that is how an operator repeats a lost resale.
+
+// restoreGap is how far a restore or a recovery moves each event's revision on (package cluster). No event has that
+// many changes while one offer is open.
+const restoreGap = 1 << 32
+
+// isInDoubt reports whether an offer is older than the last restore.
+func (m *Map) isInDoubt(o *offer) bool { return m.revision-o.revision >= restoreGap }
+
+// checkOffersBeforeSale refuses to put the event on sale while it has offers in doubt.
+func (m *Map) checkOffersBeforeSale(d *decision, next *Config) Code {
+	if m.offers == nil || next.State != SaleOn || m.config.State == SaleOn {
+		return CodeOK
+	}
+
+	inDoubt := 0
+	m.offers.each(func(_ uint64, number uint32) {
+		if m.isInDoubt(m.offers.records.at(number)) {
+			inDoubt++
+		}
+	})
+	if inDoubt == 0 {
+		return CodeOK
+	}
+
+	return d.refuse(CodeInUse, fmt.Sprintf("Tickets that were offered for resale before a restore: %d. "+
+		"Their owners may have withdrawn them. Repeat any lost resales, and then withdraw these offers, "+
+		`as with "parterre order withdraw EVENT --all". The owners can then offer them again.`, inDoubt))
+}
+
+// checkOffersBeforeRetake refuses a late payment that would resell an offer in doubt. The pause does not stop a late
+// payment, and the seller may have withdrawn the offer when the hold expired.
+func (m *Map) checkOffersBeforeRetake(d *decision, p *picks) Code {
+	if m.offers == nil || d.req.Overrides() || !m.reachesOfferInDoubt(p) {
+		return CodeOK
+	}
+	return d.refuse(CodeNotOnSale, "The hold has expired, and it needs a place that was offered for resale before a "+
+		"restore. Its owner may have withdrawn the offer. Give the payment back.")
+}
+
+// reachesOfferInDoubt reports whether a sale of the picked places, which are free, would end an offer in doubt.
+func (m *Map) reachesOfferInDoubt(p *picks) bool {
+	for _, slot := range p.slots {
+		if o := m.offers.find(m.ticketOf(slot)); o != nil && m.isInDoubt(o) {
+			return true
+		}
+	}
+	if len(m.offers.queues) == 0 {
+		return false
+	}
+
+	taken := map[uint32]int{} // by the place that names a share; several picks may be on one share
+	for i := range p.areas {
+		place := uint32(m.plan.slots) + p.areas[i].share()
+		taken[place] += int(p.areas[i].quantity)
+
+		// A sale that runs out of fresh places ends the oldest offer first.
+		queue := m.offers.queues[place]
+		if len(queue) > 0 && m.surplus(place, queue)+taken[place] > 0 && m.isInDoubt(m.offers.records.at(queue[0])) {
+			return true
+		}
+	}
+	return false
+}
