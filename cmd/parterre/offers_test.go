@@ -1,6 +1,7 @@
 package main
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -202,6 +203,34 @@ func TestClosingAnExchangeWaitsForHoldsAndReportsOnlyWhatItHasRead(t *testing.T)
 	x.prints("order withdraw derby --all -o json", `"withdrawn": 0`)
 	x.shows("event show derby", fmt.Sprint(orders*size+2, " sold, 0 held"))
 	x.shows("changes verify", "None is missing")
+}
+
+func TestAnExchangeThatCannotCloseNamesTheHeldPlaces(t *testing.T) {
+	x := startExchange(t)
+	order := x.sell("ann", "A-1-1", "A-1-2")
+	x.ok(x.api.Offer(t.Context(), "derby", order.Order, client.OfferRequest{}))
+	x.hold("A-1-2")
+
+	ctx, interrupt := context.WithCancel(t.Context())
+	defer interrupt()
+	remarks := &interruptingWriter{interrupt: interrupt}
+	code := run(ctx, x.args("order withdraw derby --all"), cli.Streams{Out: remarks, Err: remarks})
+
+	want := "offered tickets: 1\n  \"A-1-2\", ticket " + order.Places[1].Ticket + "\n"
+	if code != cli.ExitFailure || strings.Count(remarks.String(), want) != 2 {
+		t.Errorf("exit code %d; want %q while it waits, and at its end:\n%s", code, want, remarks)
+	}
+}
+
+// interruptingWriter keeps a command's output, and interrupts the command at its first words.
+type interruptingWriter struct {
+	bytes.Buffer
+	interrupt func()
+}
+
+func (w *interruptingWriter) Write(text []byte) (int, error) {
+	w.interrupt()
+	return w.Buffer.Write(text)
 }
 
 func TestAPartnerCannotReportAnExchangeAsClosed(t *testing.T) {

@@ -113,19 +113,22 @@ type withdrawal struct {
 	Withdrawn []string `json:"withdrawn"` // the tickets whose offers have ended by this command
 }
 
+// maxWithdrawalAttempts bounds the attempts at an order that keeps changing.
+const maxWithdrawalAttempts = 10
+
 // withdrawOffers withdraws the offers of the named tickets, or all offers of an order. The API's answer does not say
 // which tickets were offered, so it reads the order first, and withdraws only from that version.
 func withdrawOffers(
 	ctx context.Context, api *client.Client, event, order string, tickets []string,
 ) (*withdrawal, error) {
-	for {
+	for attempt := 1; ; attempt++ {
 		before, err := api.Order(ctx, event, order)
 		if err != nil {
 			return nil, err
 		}
 
 		after, err := api.Withdraw(ctx, event, order, client.OfferRequest{Tickets: tickets, IfVersion: before.Version})
-		if client.CodeOf(err) == client.CodeVersionChanged {
+		if client.CodeOf(err) == client.CodeVersionChanged && attempt < maxWithdrawalAttempts {
 			continue
 		}
 		if err != nil {

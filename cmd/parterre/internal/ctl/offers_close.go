@@ -1,10 +1,13 @@
 package ctl
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
+	"strings"
 	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
@@ -19,18 +22,23 @@ const (
 	// The pause between two rounds of withdrawals doubles, since each refused withdrawal is a command in the log.
 	minClosingPause = 100 * time.Millisecond
 	maxClosingPause = 5 * time.Second
+	// maxHeldShown bounds the held tickets that one message names.
+	maxHeldShown = 20
 )
 
 // closedExchange closes an exchange, and is then the command's output.
 type closedExchange struct {
 	api     *client.Client
 	remarks io.Writer
-	held    int // offers that the last round could not withdraw, since buyers hold their places
+	held    []offeredTicket // offers that the last round could not withdraw, since buyers hold their places
 
 	Event     string `json:"event"`
-	Withdrawn int    `json:"withdrawn"` // tickets that their sellers have got back in this run
+	Withdrawn int    `json:"withdrawn"` // offers that this run has listed, and whose sellers have their places back
 	Revision  uint64 `json:"revision"`  // at which the event had no offered ticket
 }
+
+// offeredTicket is a ticket whose offer is to be withdrawn.
+type offeredTicket struct{ order, ticket, place string }
 
 // close switches offers off, and withdraws all offers. It returns nil only after it has read that none is left.
 func (x *closedExchange) close(ctx context.Context) error {
@@ -39,8 +47,9 @@ func (x *closedExchange) close(ctx context.Context) error {
 	}
 
 	err := x.withdrawAll(ctx)
-	if err != nil && ctx.Err() != nil && x.held > 0 {
-		return x.notClosed("at the last try, buyers held the places of offered tickets: %d. Run the command again", x.held)
+	if err != nil && ctx.Err() != nil && len(x.held) > 0 {
+		return x.notClosed("at the last try, buyers held the places of offered tickets: %s\n"+
+			"Run the command again when those holds, or the reservations that keep them, have ended", x.describeHeld())
 	}
 	if err != nil {
 		return err
@@ -70,52 +79,68 @@ func (x *closedExchange) withdrawAll(ctx context.Context) error {
 			return err
 		}
 		if len(offers) == 0 {
-			x.held = 0
 			return nil
 		}
 
-		held := 0
+		var held []offeredTicket
 		for batch := range slices.Chunk(offers, client.MaxBatch) {
 			refused, err := x.withdraw(ctx, batch)
 			if err != nil {
 				return err
 			}
-			held += refused
+			held = append(held, refused...)
 		}
 
-		if held > 0 && held != x.held {
-			fmt.Fprintf(x.remarks, "Waiting for buyers who hold the places of offered tickets: %d\n", held)
-		}
+		isNews := len(held) > 0 && len(held) != len(x.held)
 		x.held = held
+		if isNews {
+			fmt.Fprintf(x.remarks, "Waiting for buyers who hold the places of offered tickets: %s\n", x.describeHeld())
+		}
 		if !Sleep(ctx, pause) {
 			return ctx.Err()
 		}
 	}
 }
 
-// listOffers returns a withdrawal for each offered ticket. One withdrawal for a whole order would leave all its places
-// on sale while a buyer holds one of them.
-func (x *closedExchange) listOffers(ctx context.Context) (offers []client.Operation, _ error) {
+// describeHeld returns the number of held tickets, and a line for each of the first. A hold may be extended for days, as
+// for a reservation, so staff must be able to find it.
+func (x *closedExchange) describeHeld() string {
+	lines := []string{strconv.Itoa(len(x.held))}
+	for _, t := range x.held[:min(len(x.held), maxHeldShown)] {
+		lines = append(lines, fmt.Sprintf("  %q, ticket %s", t.place, t.ticket))
+	}
+	if more := len(x.held) - maxHeldShown; more > 0 {
+		lines = append(lines, fmt.Sprintf("  and %d more", more))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func (x *closedExchange) listOffers(ctx context.Context) (offers []offeredTicket, _ error) {
 	query := client.ListQuery{Offered: true, Limit: client.MaxBatch}
-	for order, err := range x.api.AllOrders(ctx, x.Event, query, client.Strong()) {
+	for order, err := range x.api.AllOrders(ctx, x.Event, query) {
 		if err != nil {
 			return nil, err
 		}
 		for i := range order.Places {
 			if p := &order.Places[i]; !p.OfferedAt.IsZero() {
-				body := client.OrderOffer{Order: order.Order, Tickets: []string{p.Ticket}}
-				offers = append(offers, client.Operation{Op: client.OpWithdraw, Event: x.Event, Body: body})
+				offers = append(offers, offeredTicket{order: order.Order, ticket: p.Ticket, place: cmp.Or(p.Seat, p.Table, p.Area)})
 			}
 		}
 	}
 	return offers, nil
 }
 
-// withdraw sends a batch of withdrawals, and returns how many were refused because of a hold.
-func (x *closedExchange) withdraw(ctx context.Context, batch []client.Operation) (held int, _ error) {
+// withdraw sends a batch of withdrawals, and returns the tickets that were refused because of a hold. Each ticket has
+// its own withdrawal: one for a whole order would leave all its places on sale while a buyer holds one of them.
+func (x *closedExchange) withdraw(ctx context.Context, tickets []offeredTicket) (held []offeredTicket, _ error) {
+	batch := make([]client.Operation, len(tickets))
+	for i, t := range tickets {
+		body := client.OrderOffer{Order: t.order, Tickets: []string{t.ticket}}
+		batch[i] = client.Operation{Op: client.OpWithdraw, Event: x.Event, Body: body}
+	}
 	outcomes, err := x.api.Batch(ctx, batch)
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
 
 	for i := range outcomes {
@@ -123,10 +148,10 @@ func (x *closedExchange) withdraw(ctx context.Context, batch []client.Operation)
 		case err == nil:
 			x.Withdrawn++
 		case client.CodeOf(err) == client.CodeInUse:
-			held++
+			held = append(held, tickets[i])
 		case client.CodeOf(err) == client.CodeInvalid: // the ticket has left its order since the list, as in a resale
 		default:
-			return 0, fmt.Errorf("%s: %w", batch[i].Body.(client.OrderOffer).Tickets[0], err)
+			return nil, fmt.Errorf("%s: %w", tickets[i].ticket, err)
 		}
 	}
 	return held, nil
