@@ -36,10 +36,9 @@ func TestARestoreThatLosesAWithdrawalCostsTheSellerNoSeat(t *testing.T) {
 	x.ok(offered, err)
 	offeredAt := offered.Places[0].OfferedAt
 	poll.For(t, "the log's time has passed the offer", func() bool {
-		probe, err := x.api.Hold(t.Context(), "derby", client.HoldRequest{Seats: []string{"A-1-9"}})
-		x.ok(probe, err)
-		x.ok(x.api.Release(t.Context(), "derby", probe.Hold))
-		return probe.CreatedAt.After(offeredAt)
+		probe := x.sell("bob", "A-1-9")
+		x.ok(x.api.CancelOrder(t.Context(), "derby", probe.Order))
+		return probe.ConfirmedAt.After(offeredAt)
 	})
 	x.prints("order withdraw derby "+ann.Order, ann.Places[0].Ticket)
 
@@ -63,7 +62,7 @@ func TestARestoreThatLosesAWithdrawalCostsTheSellerNoSeat(t *testing.T) {
 
 func TestARecoveryWithoutPausePausesOnlyTheEventsWithOffers(t *testing.T) {
 	x := startExchange(t)
-	x.makeEvent(t, "friendly", 100)
+	x.makeEvent(t, "friendly", 1_200)
 	x.prints("order offer derby "+x.sell("ann", "A-1-1").Order, "A-1-1")
 
 	n := x.Nodes[0]
