@@ -46,6 +46,8 @@ func (c *Config) Run(ctx context.Context) error {
 	}
 	defer func() { _ = db.Close() }()
 	db.Pauses = cmp.Or(c.Pauses, db.Pauses)
+	c.repeatErasures(ctx, db)
+
 	ctx, stop := context.WithCancelCause(ctx)
 	defer stop(nil)
 	r := &running{Config: c, db: db, pulse: pulse}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
 
 	"github.com/spf13/cobra"
 
@@ -12,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/install"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/nameindex"
 )
 
@@ -43,16 +45,18 @@ func NewErase(std cli.Streams) *cobra.Command {
 			if evenIfOwed {
 				erase = personaldata.EraseEvenIfOwed
 			}
+			// Partial result: an error may come after the erasure.
 			erased, err := erase(cmd.Context(), db, args[0], nameindex.HasName)
 			if errors.Is(err, personaldata.ErrOwed) {
 				return cli.Fail(cli.ExitFailure, fmt.Errorf("%w\nsettle these first, or add --even-if-owed", err))
+			}
+			if erased.Erasure != nil { // the person is erased, even if the search for namesakes has failed
+				defer keepErasure(std.Out, erased.Erasure, database, keys)
 			}
 			if err != nil {
 				return cli.Fail(cli.ExitFailure, err)
 			}
 			printErased(std.Out, &erased)
-			fmt.Fprintln(std.Out, "backups still have this data, and the shop keeps no list of erased people: "+
-				"note the request elsewhere, and erase again after a restore")
 			return nil
 		},
 	}
@@ -60,6 +64,26 @@ func NewErase(std cli.Streams) *cobra.Command {
 	cmd.Flags().BoolVar(&evenIfOwed, "even-if-owed", false,
 		"erase although money is owed; its open item stays, without name, address and bank account")
 	return cmd
+}
+
+// keepErasure writes an erasure's file, and says what a restore would do. Root writes as the owner of the shop's files,
+// so that the shop can read it.
+func keepErasure(w io.Writer, e *personaldata.Erasure, database string, keys *store.Keys) {
+	keep := func() error { return e.Keep(keys) }
+	var err error
+	if owner := install.Owner(database, keys.Path()); os.Geteuid() == 0 && owner.ID != 0 {
+		err = owner.Do(keep)
+	} else {
+		err = keep()
+	}
+
+	if err != nil {
+		fmt.Fprintf(w, "backups still have this data, and the erasure could not be noted beside the key file (%v): "+
+			"note the request elsewhere, and erase again after a restore\n", err)
+		return
+	}
+	fmt.Fprintf(w, "backups still have this data; after a restore, the shop repeats the erasure from %s\n"+
+		"make a backup now: that folder is only on this machine\n", personaldata.ErasuresFolder(keys))
 }
 
 func printErased(w io.Writer, erased *personaldata.Erased) {

@@ -1,14 +1,19 @@
 package commands
 
 import (
+	"context"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestErasingNothingIsAnError(t *testing.T) {
@@ -40,12 +45,62 @@ func TestErasingStopsWhileMoneyIsOwed(t *testing.T) {
 	commandSays(t, cli.ExitOK, "erased from 1 purchases", append(erase, "--even-if-owed")...)
 }
 
-func TestErasingSaysThatARestoreUndoesIt(t *testing.T) {
-	s := e2e.Open(t)
-	e2e.NewBuyer(t).Buy(s, "anna", "1")
-	s.Mail(t, "anna@buyer.test", "Your ticket")
+func TestErasingSaysThatARestoreUndoesItIfItCannotBeNoted(t *testing.T) {
+	s := stopAfterASale(t)
+	e2e.Succeeds(t, os.WriteFile(s.Keys+".erasures", nil, 0o600)) // no folder can be made
 	commandSays(t, cli.ExitOK, "erase again after a restore",
 		"erase", "anna@buyer.test", "--keys", s.Keys, "--database", s.Database)
+}
+
+// eraseAndRestore erases the shop's only buyer, and then gives the commands a backup that has her.
+func eraseAndRestore(t *testing.T) *stoppedShop {
+	if storetest.OnPostgres() {
+		t.Skip("the backup is used as a file of SQLite")
+	}
+	s, backup := stopAfterASale(t), filepath.Join(t.TempDir(), "backup")
+	commandSays(t, cli.ExitOK, "wrote and checked", "backup", backup, "--database", s.Database)
+	commandSays(t, cli.ExitOK, "the shop repeats the erasure",
+		"erase", "anna@buyer.test", "--keys", s.Keys, "--database", s.Database)
+
+	s.Database = backup
+	db, err := store.Open(t.Context(), backup, s.db.Keys, s.Log)
+	e2e.Succeeds(t, err)
+	t.Cleanup(func() { _ = db.Close() })
+	s.db = db
+	return s
+}
+
+func (s *stoppedShop) hasBuyers(want int64) {
+	s.t.Helper()
+	if got := e2e.NumberOf(s.t, s.db, `select count(*) from people`); got != want {
+		s.t.Errorf("the database has %d buyers, want %d", got, want)
+	}
+}
+
+func TestRecoverRepeatsTheErasuresThatABackupLacks(t *testing.T) {
+	s := eraseAndRestore(t)
+	s.recovers("", "that --yes repeats: 1")
+	s.refuses(confirmRecovery, notCurrent)
+	s.hasBuyers(1)
+
+	s.recovers("--yes", ".erasures: 1")
+	s.hasBuyers(0)
+	s.recovers("--yes", ".erasures: 0")
+}
+
+// Nothing else shows that such a database is a backup, so nobody is told to run recover.
+func TestAShopRepeatsLostErasuresWhenItStarts(t *testing.T) {
+	s := eraseAndRestore(t)
+	ctx, stop := context.WithTimeout(t.Context(), e2e.Patience)
+	defer stop()
+	c := &app.Config{
+		Listener: e2e.Listen(t), URL: s.Shop, Endpoints: []string{s.endpoint}, Log: slog.New(slog.DiscardHandler),
+		Database: s.Database, Keys: s.Keys, Provider: s.Provider, MailServer: s.MailServer, From: s.From, Zone: s.Zone,
+		Core: s.Core, Pauses: s.Pauses, Beside: func(context.Context, *app.Editions) { stop() },
+	}
+
+	e2e.Succeeds(t, c.Run(ctx))
+	s.hasBuyers(0)
 }
 
 func TestErasingSaysThatInvoicesKeepTheName(t *testing.T) {

@@ -125,9 +125,12 @@ func (c *recovering) recover(ctx context.Context) error {
 	if err := c.refusal(ctx, r); err != nil {
 		return err
 	}
+	if err := c.planErasures(ctx, db); err != nil {
+		return err
+	}
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
-		return cmp.Or(c.endSignIns(ctx, db), c.checkCarts(ctx, r))
+		return cmp.Or(c.repeatErasures(ctx, db), c.endSignIns(ctx, db), c.checkCarts(ctx, r))
 	}
 
 	err = c.obstacle(ctx, r)
@@ -142,7 +145,7 @@ func (c *recovering) recover(ctx context.Context) error {
 		return err
 	}
 
-	if err := c.endSignIns(ctx, db); err != nil {
+	if err := cmp.Or(c.repeatErasures(ctx, db), c.endSignIns(ctx, db)); err != nil {
 		return err
 	}
 	if err := r.CarryOut(ctx); err != nil {
@@ -202,7 +205,7 @@ func (c *recovering) obstacle(ctx context.Context, r *recovery.Recovery) error {
 	const askNext = "--next-invoice with a number above all invoices that were sent, or 1 if there are none"
 	switch {
 	case c.isCurrent && r.IsDatabaseOlder():
-		return errors.New("leave out --database-is-current: the database is not current")
+		return errors.New(notCurrent)
 	case !r.IsClusterOlder:
 		return nil
 	case r.IsDatabaseOlder() && len(r.Skips()) == 0:
@@ -219,18 +222,21 @@ func (c *recovering) obstacle(ctx context.Context, r *recovery.Recovery) error {
 }
 
 const (
+	notCurrent       = "leave out --database-is-current: the database is not current"
 	lettersArePaused = "Newsletters are paused until staff have repeated the erasures and unsubscriptions, and settle " +
 		"that open item."
 	backupIsAssumed = "The database may come from a backup, so the recovery deletes customers' bank accounts for\n" +
 		"refunds, and pauses newsletters."
 	nothingToRecover = "The database and the cluster agree: there is nothing to repair.\n" +
-		"If the database comes from a backup, repeat the erasures, unsubscriptions and blocks of gift cards since then.\n" +
+		"If the database comes from a backup, repeat the unsubscriptions and blocks of gift cards since then, and the\n" +
+		"erasures that were made on another machine, or by deleting a customer's record.\n" +
 		"Also check the settings, such as the VAT rates and the bank account: a backup has the former ones."
 	lostWithDatabase = `  Lost since the backup: names, addresses, answers, settings, waivers, uses of promo codes,
   reservations, cash-ups, closed periods, and gift cards that were given away.
   Refunds by bank transfer may have been paid since: check the bank statement before you transfer one.
   The recovery deletes customers' bank accounts for refunds, and asks again for those that open refunds need.
-  Back again: erased people, readers who unsubscribed, and blocked gift cards.
+  Back again: readers who unsubscribed, blocked gift cards, deleted customers' records, and people who were erased
+  on another machine.
   Newsletters are paused until staff have repeated those, and settle that open item.
 `
 )

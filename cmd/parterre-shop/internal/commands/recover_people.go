@@ -2,11 +2,44 @@ package commands
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 )
+
+// planErasures prints how many erasures the database has lost. Any such erasure proves that it is a backup.
+func (c *recovering) planErasures(ctx context.Context, db *store.Store) error {
+	lost, err := personaldata.LostErasures(ctx, db)
+	if err != nil {
+		return err
+	}
+	if len(lost) == 0 {
+		return nil
+	}
+
+	fmt.Fprintf(c.out, "Erasures that the database has lost, and that --yes repeats: %d\n", len(lost))
+	if c.isCurrent {
+		return errors.New(notCurrent)
+	}
+	return nil
+}
+
+// repeatErasures erases the people whom a backup has brought back, if the operator has said --yes.
+func (c *recovering) repeatErasures(ctx context.Context, db *store.Store) error {
+	if !c.isConfirmed || c.isCurrent {
+		return nil
+	}
+
+	count, err := personaldata.Repeat(ctx, db)
+	if err != nil {
+		return fmt.Errorf("%w. Erased people may be back: run the same command again", err)
+	}
+	fmt.Fprintf(c.out, "Erasures repeated from %s: %d\n", personaldata.ErasuresFolder(db.Keys), count)
+	return nil
+}
 
 // endSignIns ends the links, passkeys and sessions that a backup may have brought back. The cluster knows nothing of
 // them, so this is needed even if it agrees with the database.

@@ -15,6 +15,7 @@ const (
 	greeting     = 90 * day // the buyer's mail has the sheet for good
 	openTransfer = 365 * day
 	longSale     = 365 * day
+	erasureFile  = 365 * day // it must outlast the backups that have the person
 	note         = 2 * 365 * day
 	record       = 3 * 365 * day
 	books        = 11 * 366 * day // they must be kept for ten years after the end of their year

@@ -107,6 +107,7 @@ var harmless = map[string]string{
 	"ballot_dates": "event ballot begins cancelled told",
 	"entries": "ballot number state dates quantity category language created mailed offer aside_for aside_at " +
 		"paid refusals",
+	"erasures":    "erasure",
 	"entry_mails": queue + "mail template event",
 	"set_aside":   "ballot number",
 	"tickets": "event order_id ticket kind place category price sold_at cancelled_at ticket_type fees cancelled_why " +

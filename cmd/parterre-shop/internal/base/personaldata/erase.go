@@ -28,6 +28,8 @@ type Erased struct {
 	SharedAddresses []string
 	// Namesakes are the texts that stay although they have the person's name, since they may tell of somebody else.
 	Namesakes []Text
+	// Erasure outlasts a restore once the caller has called [Erasure.Keep].
+	Erasure *Erasure
 }
 
 // Text is a note of the staff, or what a bank says of an open transfer.
@@ -85,17 +87,33 @@ func EraseEvenIfOwed(
 		return erased, err
 	}
 	erased.Texts, erased.Records = int64(len(texts)), int64(len(p.records))
-	if err := db.Tx(func(tx *sql.Tx) error { return p.erase(tx, db.Keys, texts, &erased) }); err != nil {
+
+	e, err := newErasure(ctx, db, p, texts)
+	if err != nil {
 		return erased, err
 	}
+	if err := db.Tx(func(tx *sql.Tx) error { return e.apply(tx, db.Keys, texts, &erased) }); err != nil {
+		return erased, err
+	}
+	erased.Erasure = e
+
 	erased.Namesakes, err = findTexts(ctx, db, func(t *Text) bool {
 		return slices.ContainsFunc(p.names, func(name string) bool { return hasName(t.Text, name) })
 	})
 	return erased, err
 }
 
-// erase removes a person's rows and some texts, and counts the purchases and invoices.
-func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) error {
+// apply removes a person's rows and some texts, and counts the purchases and invoices. It does nothing if the database
+// has this erasure.
+func (e *Erasure) apply(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erased) error {
+	isNew, err := store.Changed(tx.Exec(`insert into erasures (erasure) values ($1) on conflict do nothing`, e.ID))
+	if err != nil {
+		return err
+	}
+	if !isNew {
+		return nil
+	}
+
 	isKnown := false
 	change := func(statement string, values ...any) error {
 		changed, err := store.Changed(tx.Exec(statement, values...))
@@ -106,13 +124,20 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 		return nil
 	}
 
-	for _, order := range p.orders { // the order leaves its address, and gets the hash of a buyer without one
+	for _, o := range e.Owners {
+		for _, order := range o.Orders {
+			if err := change(`update people set mail_hash = $2 where purchase = $1`, order, o.Mail); err != nil {
+				return err
+			}
+		}
+	}
+	for _, order := range e.Orders { // the order leaves its address, and gets the hash of a buyer without one
 		err := change(`update people set mail_hash = $2 where purchase = $1`, order, keys.HashMail(order))
 		if err != nil {
 			return err
 		}
 	}
-	for _, id := range p.records { // so does a record
+	for _, id := range e.Records { // so does a record
 		err := change(`update customers set mail_hash = $2 where customer = $1`, id, keys.HashMail(id))
 		if err != nil {
 			return err
@@ -122,11 +147,10 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 	// The transaction may be repeated.
 	erased.Purchases = 0
 	erased.Invoices = 0
-	for _, address := range slices.Concat(p.addresses, p.orders, p.records) {
+	for _, o := range slices.Concat(e.Owners, ownersOf(keys, e.Orders, e.Records)) {
 		var purchases, invoices int64
-		hash := keys.HashMail(address)
 		err := tx.QueryRow(`select count(*), (select count(*) from invoices where `+bought+`)
-			from people where `+byMail, hash).Scan(&purchases, &invoices)
+			from people where `+byMail, o.Mail).Scan(&purchases, &invoices)
 		if err != nil {
 			return err
 		}
@@ -137,11 +161,11 @@ func (p *person) erase(tx *sql.Tx, keys *store.Keys, texts []Text, erased *Erase
 			if d.whose == never {
 				continue
 			}
-			owner := hash
+			hash := o.Mail
 			if d.whose == byMailbox {
-				owner = keys.HashMail(mailaddr.NarrowMailbox(address))
+				hash = o.Mailbox
 			}
-			if err := change(d.remove+` where `+d.whose, owner); err != nil {
+			if err := change(d.remove+` where `+d.whose, hash); err != nil {
 				return err
 			}
 		}

@@ -64,8 +64,7 @@ func (b books) transfer(id, about string) {
 }
 
 // fill writes what a shop may know of Anna Müller, and of some others.
-func fill(t *testing.T, database string) books {
-	b := books{storetest.Open(t, database), t}
+func (b books) fill() books {
 	b.buyer("GIVER", "", "Ben Graf", "ben@buyer.test")
 	b.buyer("GIFT", "GIVER", "Anna Müller", "anna@buyer.test")
 	b.buyer("OWN", "", "Anna", "anna@buyer.test")
@@ -100,6 +99,8 @@ func fill(t *testing.T, database string) books {
 	b.exec(`insert into consents (mail_hash, asked, given) values ($1, 1, 2)`, b.HashMail("ben@buyer.test"))
 	return b
 }
+
+func fill(t *testing.T, database string) books { return books{storetest.Open(t, database), t}.fill() }
 
 func (b books) erase(who string) personaldata.Erased {
 	b.t.Helper()

@@ -19,7 +19,7 @@ func Expire(ctx context.Context, db *store.Store, now time.Time) (err error) {
 			err = errors.Join(err, d.expire(ctx, db, now.Add(-d.lasts).UnixMilli()))
 		}
 	}
-	return err
+	return errors.Join(err, expireErasures(db.Keys, now.Add(-erasureFile)))
 }
 
 // expire removes the expired data of one entry. It looks for the rows outside of the transactions.

@@ -30,7 +30,7 @@ func Backup(ctx context.Context, from Source, path string) error {
 		return err
 	}
 	defer func() { _ = db.Close() }()
-	err = createFile(path, func(file *os.File) error {
+	err = CreateFile(path, func(file *os.File) error {
 		if IsPostgres(from.URL()) {
 			return dumpPostgres(ctx, db, from.URL(), file)
 		}

@@ -8,9 +8,9 @@ import (
 	"runtime"
 )
 
-// createFile creates a file that only its owner can read. The file gets its name when it is complete and durable. If
-// the name is taken, createFile returns [fs.ErrExist].
-func createFile(path string, fill func(*os.File) error) error {
+// CreateFile creates a file that only its owner can read. The file gets its name when it is complete and durable. If
+// the name is taken, CreateFile returns [fs.ErrExist].
+func CreateFile(path string, fill func(*os.File) error) error {
 	if err := checkFree(path); err != nil {
 		return err
 	}

@@ -26,6 +26,9 @@ func ReadKeys(path string) (*Keys, error) {
 	return keys, nil
 }
 
+// Path returns the name of the key file; "" = the keys have none.
+func (k *Keys) Path() string { return k.path }
+
 // ReadKeysOf reads the key file of a database that a shop has used, and refuses any other file or database.
 func ReadKeysOf(ctx context.Context, path, url string) (*Keys, error) {
 	keys, err := ReadKeys(path)
@@ -53,7 +56,7 @@ func OpenKeys(ctx context.Context, path, url string, log *slog.Logger) (*Keys, e
 	if err == nil {
 		log.Warn("a new shop begins: back its key file up. If you have a shop already, check --keys and --database",
 			"keys", path)
-		err = createFile(path, func(file *os.File) error {
+		err = CreateFile(path, func(file *os.File) error {
 			_, err := file.WriteString(keysHeader + keysVersion + "\n" + NewSecret() + "\n")
 			return err
 		})
