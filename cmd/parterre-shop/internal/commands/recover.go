@@ -277,6 +277,7 @@ func (c *recovering) printPlan(r *recovery.Recovery) {
 		list("Seats that others have bought since (free them first, or your customers lose them)", r.TakenSeats)
 		list("Lost events (create them again first, or their customers lose their seats)", r.LostEvents)
 		list("Events that lost a change of date, seating plan or cancellation (see the manual)", r.OlderEvents)
+		fmt.Fprintln(c.out, "  API keys that were revoked since the cluster's backup work again: revoke them again.")
 		fmt.Fprintln(c.out, "  Lost since then: check-ins, and changes of prices and allotments.")
 		fmt.Fprintln(c.out, "  If fans resell tickets: offers withdrawn since then are open. Withdraw them again.")
 	}

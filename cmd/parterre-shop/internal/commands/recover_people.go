@@ -41,24 +41,31 @@ func (c *recovering) repeatErasures(ctx context.Context, db *store.Store) error 
 	return nil
 }
 
-// endSignIns ends the links, passkeys and sessions that a backup may have brought back. The cluster knows nothing of
-// them, so this is needed even if it agrees with the database.
+// endSignIns ends the links, passkeys, sessions and scanners that a backup may have brought back. The cluster knows
+// nothing of them, so this is needed even if it agrees with the database.
 func (c *recovering) endSignIns(ctx context.Context, db *store.Store) error {
-	count, err := (&staffaccounts.People{Store: db}).Count(ctx)
+	people, err := (&staffaccounts.People{Store: db}).Count(ctx)
 	if err != nil {
 		return err
 	}
-	if count == 0 {
+	if people > 0 {
+		fmt.Fprintln(c.out, "Check Settings, People: a restore undoes changes there.")
+	}
+
+	if c.isCurrent {
 		return nil
 	}
-	fmt.Fprintln(c.out, "Check Settings, People: a restore undoes changes there.")
-	switch {
-	case c.isCurrent:
-	case c.isConfirmed:
-		fmt.Fprintln(c.out, "People must sign in by email again, and add their passkeys again.")
-		return staffaccounts.EndAll(ctx, db)
-	default:
+	if !c.isConfirmed {
 		fmt.Fprintln(c.out, "A backup has used links and removed passkeys. --yes ends all links, passkeys and sessions.")
+		return nil
+	}
+
+	if err := staffaccounts.EndAll(ctx, db); err != nil {
+		return err
+	}
+	fmt.Fprintln(c.out, "All staff and scanners are signed out.")
+	if people > 0 {
+		fmt.Fprintln(c.out, "People must sign in by email again, and add their passkeys again.")
 	}
 	return nil
 }

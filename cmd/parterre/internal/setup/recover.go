@@ -227,9 +227,15 @@ Without a token from setup, add each other node, with an empty data directory, u
   parterre serve --node NAME --peer HOST:PORT --join %[5]s …
   parterre member add NAME --peer HOST:PORT --wait
   parterre member promote NAME
-`, s.Dir, id, r.Cluster(), s.Self.Node, s.Self.Peer, s.Dir)
+
+%[7]s
+`, s.Dir, id, r.Cluster(), s.Self.Node, s.Self.Peer, s.Dir, lostRevocationsAdvice)
 	return err
 }
+
+// lostRevocationsAdvice is printed for each new cluster, since nothing that has survived knows of those changes.
+const lostRevocationsAdvice = "If you revoked or narrowed an API key after the newest surviving data, that key has " +
+	"its former rights again.\nCheck `parterre key list` as soon as the node runs, and repeat those changes."
 
 // newestLogMillis returns the latest log time of the rebuilt partitions.
 func newestLogMillis(all []*cluster.Rebuilt) (millis int64) {

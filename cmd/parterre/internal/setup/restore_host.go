@@ -213,6 +213,7 @@ func (r *restoreRun) printStepsBeforeSale(hasShop bool) {
 		fmt.Fprintln(r.out, "Restored the cluster.")
 		r.printLostOrders()
 	}
+	fmt.Fprintln(r.out, lostRevocationsAdvice)
 	fmt.Fprintln(r.out, lostChangesAdvice)
 	r.printPausedEvents(hasShop)
 }

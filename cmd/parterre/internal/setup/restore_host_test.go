@@ -67,6 +67,16 @@ func TestARestoredHostNamesLostWithdrawalsBeforeTheSale(t *testing.T) {
 	wantAdviceBeforeSale(t, out.String())
 }
 
+func TestARestoredHostSaysThatRevokedKeysMayWorkAgain(t *testing.T) {
+	for _, hasShop := range []bool{false, true} {
+		var out strings.Builder
+		(&restoreRun{setupRun: &setupRun{out: &out}}).printStepsBeforeSale(hasShop)
+		if !strings.Contains(out.String(), "parterre key list") {
+			t.Errorf("with a shop = %t:\n%s", hasShop, &out)
+		}
+	}
+}
+
 func TestARestoreSpeaksOfPausedEventsOnlyIfItHasPausedAny(t *testing.T) {
 	for _, hasShop := range []bool{false, true} {
 		for _, paused := range [][]string{{}, {"gala"}} {

@@ -55,7 +55,7 @@ func EndOthers(user *User) func(*sql.Tx) error {
 		user.Person, user.session)
 }
 
-// EndPeople returns the write that ends the sessions of all people.
-func EndPeople() func(*sql.Tx) error {
-	return store.Statement(`delete from staff_sessions where person != ''`)
+// EndAll returns the write that ends all sessions, however they began, and all stewards' codes and phones.
+func EndAll() func(*sql.Tx) error {
+	return store.InOrder(store.Statement(`delete from staff_sessions`), store.Statement(`delete from stewards`))
 }

@@ -205,7 +205,7 @@ func (s *People) links(ctx context.Context, condition, value string) (all []*Lin
 	return all, nil
 }
 
-// EndAll ends all people's links, passkeys and sessions: a backup has those that were used or ended since. An open
+// EndAll ends all links, passkeys, sessions and scanners: a backup has those that were used or ended since. An open
 // invitation gets a token that nobody knows, so that its person can still ask for a sign-in mail.
 func EndAll(ctx context.Context, db *store.Store) error {
 	invitations, err := (&People{Store: db}).links(ctx, `kind = $2`, Invitation)
@@ -215,7 +215,7 @@ func EndAll(ctx context.Context, db *store.Store) error {
 	writes := []func(*sql.Tx) error{
 		store.Statement(`update staff_links set until = 0 where until > 0 and kind != 'invitation'`),
 		store.Statement(`delete from staff_passkeys`),
-		session.EndPeople(),
+		session.EndAll(),
 	}
 	for _, l := range invitations {
 		former := l.id()
