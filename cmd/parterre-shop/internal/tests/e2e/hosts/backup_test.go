@@ -48,7 +48,7 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 		}
 
 		command := s.backupCommands("Replace a lost server", address)[0]
-		restore := answering(key, "yes") + command
+		restore := answering(key, "yes") + command + " --next-invoice 100" // the shop has a bank account
 		other, err := agekey.Generate()
 		e2e.Succeeds(t, err)
 		s.prepare(fresh)
