@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/app"
@@ -146,5 +147,25 @@ func TestStaffAndMetricsShowThatTheNightlyBackupHasStopped(t *testing.T) {
 	e2e.Succeeds(t, shopsettings.BeginClosed(t.Context(), s.DB))
 	home().Sees("Get ready to sell").Says(warning)
 	backUp("--nightly")
+	home().Lacks(warning)
+}
+
+func TestAShopThatSellsWithoutAnyBackupWarns(t *testing.T) {
+	const warning = "knows of no nightly backup"
+	s := e2e.OpenBare(t, shoptest.StartNode(t), func(*app.Config) {})
+	home := func() *e2e.Buyer { return s.Admin.Get(s.Shop + "/staff/") }
+	e2e.Succeeds(t, s.DB.ExecTx(`insert into purchases (purchase, step, created, event, request, sold_at)
+		values ('SOLD', 'done', $1, '', '{}', $1)`, time.Now().Add(-24*time.Hour).UnixMilli()))
+	home().Lacks(warning)
+
+	e2e.Succeeds(t, s.DB.ExecTx(`update purchases set sold_at = sold_at - 86400000`))
+	home().Says(warning)
+
+	e2e.Succeeds(t, s.DB.ExecTx(`update shop set backed_up = -1`)) // as the manual says
+	home().Lacks(warning).Lacks("The nightly backup has failed")
+
+	e2e.Succeeds(t, s.DB.ExecTx(`update shop set backed_up = 0`))
+	commandSays(t, cli.ExitOK, "wrote and checked",
+		"backup", filepath.Join(t.TempDir(), "copy"), "--database", s.Database, "--nightly")
 	home().Lacks(warning)
 }

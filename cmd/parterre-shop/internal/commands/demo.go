@@ -159,7 +159,7 @@ func (d *demo) describeSeason(ctx context.Context, dir string) error {
 	if err = cmp.Or(err, d.season().Describe(db)); err == nil {
 		err = d.season().SellOut(ctx, d.SellingAlone(db, d.UsualChoices(texts)).Sale)
 	}
-	return errors.Join(err, d.makeFirstRun(ctx, db), db.Close())
+	return errors.Join(err, d.makeFirstRun(ctx, db), db.ExpectNoBackup(), db.Close())
 }
 
 // makeFirstRun makes a first-run link, as setup does.

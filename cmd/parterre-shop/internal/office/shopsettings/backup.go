@@ -10,14 +10,22 @@ import (
 	"github.com/parterre/parterre/internal/lastcopy"
 )
 
-// BackupWarnings returns a warning each if the nightly backup has stopped, if a pooler is in its way, and if no copy
-// leaves the server.
+// BackupWarnings returns a warning each if the nightly backup has stopped or never begun, if a pooler is in its way,
+// and if no copy leaves the server.
 func (h *House) BackupWarnings(ctx context.Context) (warnings []*i18n.Text, _ error) {
 	isOverdue, err := h.Post.Store.IsBackupOverdue(ctx)
 	if err != nil {
 		return nil, err
 	}
+	lacksFirst, err := h.Post.Store.LacksFirstBackup(ctx)
+	if err != nil {
+		return nil, err
+	}
 
+	if lacksFirst {
+		warnings = append(warnings, i18n.NewText("The shop knows of no nightly backup. The person who runs your server "+
+			"can make one every night with: %s", "parterre-shop backup --nightly FILE"))
+	}
 	if isOverdue {
 		warnings = append(warnings,
 			i18n.NewText("The nightly backup has failed or stopped. Tell the person who runs your server."))
