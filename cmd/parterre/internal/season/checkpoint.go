@@ -11,8 +11,8 @@ import (
 	"strings"
 )
 
-// checkpointVersion must be raised when the file's format changes, or the rules of plan.go.
-const checkpointVersion = 2
+// checkpointVersion must be raised when the file's format changes, or the rules of plan.go and swaps.go.
+const checkpointVersion = 3
 
 // checkpoint says how far a run has compared a season with its matches.
 type checkpoint struct {

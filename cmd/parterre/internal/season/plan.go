@@ -3,6 +3,7 @@ package season
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -20,7 +21,7 @@ type plan struct {
 
 	cancellations, sales []task
 	problems             []string
-	withheld             int // new season tickets that get no order, since their predecessors were given up
+	withheld             []task // new season tickets that get no order, since their predecessors were given up
 
 	// pending has the families that the next run must compare again, even if nothing changes.
 	pending map[*family]bool
@@ -54,7 +55,7 @@ func (t task) String() string { return fmt.Sprintf("%s, season ticket %s", label
 
 func (p *plan) addFamily(f *family) {
 	newcomers := p.withholdRenamed(f, p.newcomersOf(f))
-	givenUp := 0 // swapped tickets that were given up
+	unlinked := slices.Clone(newcomers) // the tickets that a swap may have made
 
 	for _, t := range f.tickets {
 		next := task{ticket: t, family: f}
@@ -62,31 +63,60 @@ func (p *plan) addFamily(f *family) {
 		switch {
 		case !t.valid:
 			p.addEnded(next, newcomers)
-			if t.swapped && source != nil && p.isGivenUp(source) {
-				givenUp++
+		case p.hasReturned(t):
+			if earlier := p.source(t.predecessor); earlier != nil {
+				p.addSuccessor(next, earlier)
+			} else {
+				unlinked = append(unlinked, next)
 			}
 		case source == t:
 			p.checkExisting(next)
-		case source == nil: // a newcomer
-		case p.isGivenUp(source):
-			p.withheld++
-		default:
-			p.sales = append(p.sales, next)
+		case source != nil:
+			p.addSuccessor(next, source)
 		}
 	}
 
-	// An order does not say which ticket a swap has made from which. That matters only if some are due and others not.
-	switch {
-	case givenUp == 0:
-		p.sales = append(p.sales, newcomers...)
-	case len(newcomers) <= givenUp:
-		p.withheld += len(newcomers)
-	default:
-		for _, t := range newcomers {
-			p.report(t, "it may replace a ticket that was resold or cancelled for this match. "+
-				"If it does not, sell its place yourself, with its id as the reference")
-		}
+	p.addUnlinked(f, unlinked)
+}
+
+// addSuccessor plans for a ticket that needs an order, and whose predecessor source has one.
+func (p *plan) addSuccessor(t task, source *ticket) {
+	if p.isGivenUp(source) {
+		p.withheld = append(p.withheld, t)
+		return
 	}
+	p.give(t)
+}
+
+// give plans the sale for a ticket that is due an order. A ticket that has returned has used its idempotency key.
+func (p *plan) give(t task) {
+	if orders := p.orders[t.Ticket]; len(orders) > 0 {
+		p.report(t, "it was removed and added again, and its order %s is cancelled. "+
+			"Sell its place yourself, with its id as the reference", orders[len(orders)-1].Order)
+		return
+	}
+	p.sales = append(p.sales, t)
+}
+
+// hasReturned reports whether a valid ticket needs another order, since a run has cancelled its last order while the
+// place was out of the season order.
+func (p *plan) hasReturned(t *ticket) bool {
+	orders := p.orders[t.Ticket]
+	if t.removedAt.IsZero() || len(orders) == 0 {
+		return false
+	}
+
+	isSoldAgain := len(orders) > 1 && confirmedAt(orders[len(orders)-1]).After(t.removedAt)
+	isValid := func(o *client.Order) bool { return len(o.Places) > 0 }
+	return !isSoldAgain && !slices.ContainsFunc(orders, isValid) && !p.isGivenUp(t)
+}
+
+// confirmedAt returns when an order was made, or the zero time if the order does not say.
+func confirmedAt(o *client.Order) time.Time {
+	if o.ConfirmedAt == nil {
+		return time.Time{}
+	}
+	return *o.ConfirmedAt
 }
 
 // newcomersOf returns the valid tickets without an order, whose predecessors have none either.
@@ -108,19 +138,32 @@ func (p *plan) withholdRenamed(f *family, newcomers []task) []task {
 				continue
 			}
 
-			hasItsPlace := func(n task) bool { return n.buyer == t.buyer && hasPlace(o, label(&n.Place)) }
-			if at := slices.IndexFunc(newcomers, hasItsPlace); at >= 0 {
-				newcomers = slices.Delete(newcomers, at, at+1)
-				p.renamed[o] = true
-				p.withheld++
+			hasItsPlace := func(n task) bool { return n.buyer == t.buyer && standsFor(o, t, label(&n.Place)) }
+			at := slices.IndexFunc(newcomers, hasItsPlace)
+			if at < 0 {
+				continue
 			}
+
+			if label(&newcomers[at].Place) == label(&t.Place) { // the next run would miss the order's cancellation
+				p.pending[f] = true
+			}
+			p.renamed[o] = true
+			p.withheld = append(p.withheld, newcomers[at])
+			newcomers = slices.Delete(newcomers, at, at+1)
 		}
 	}
 	return newcomers
 }
 
-func hasPlace(o *client.Order, name string) bool {
-	return slices.ContainsFunc(o.Places, func(p client.Place) bool { return label(&p) == name })
+// standsFor reports whether an ended ticket's order has a place. A place that the order has lost counts, too, since a
+// checkpoint does not notice that loss. The ticket's old place is an exception: a run may have cancelled it.
+func standsFor(o *client.Order, t *ticket, name string) bool {
+	if slices.ContainsFunc(o.Places, func(p client.Place) bool { return label(&p) == name }) {
+		return true
+	}
+
+	isLost := func(r client.RemovedPlace) bool { return label(&r.Place) == name && r.Order == "" }
+	return name != label(&t.Place) && slices.ContainsFunc(o.Removed, isLost)
 }
 
 // source returns the ticket itself if it has an order in the match, or else its nearest such predecessor, or nil.
@@ -174,11 +217,6 @@ func (p *plan) checkExisting(t task) {
 	if len(sold) > 1 {
 		p.report(t, "it has the orders %s and %s. Cancel one of them", sold[0], sold[1])
 	}
-
-	if !t.removedAt.IsZero() && len(orders) == 1 && len(orders[0].Places) == 0 && !p.isGivenUp(t.ticket) {
-		p.report(t, "it was removed and added again, and its order %s is cancelled. "+
-			"Sell its place yourself, with its id as the reference", orders[0].Order)
-	}
 }
 
 // stays reports whether an ended ticket's valid order is left alone. A replaced card must not bring the member a ticket
@@ -196,9 +234,14 @@ func isOffered(o *client.Order) bool {
 // isGivenUp reports whether the member has given up the match before a season ticket left its order, or by an offer.
 // The ticket must have an order in the match.
 func (p *plan) isGivenUp(t *ticket) bool {
+	// The member's own place is free of charge. A guest's paid seat may be in the same order, or in a later order.
 	orders := p.orders[t.Ticket]
+	if slices.ContainsFunc(orders, func(o *client.Order) bool { return hasUnusedFreePlace(t, o) }) {
+		return false
+	}
+
 	o := orders[len(orders)-1]
-	if stays(t, o) {
+	if stays(t, o) || slices.ContainsFunc(orders, hasResoldFreePlace) {
 		return true
 	}
 	if len(o.Places) > 0 || len(o.Removed) == 0 {
@@ -208,4 +251,17 @@ func (p *plan) isGivenUp(t *ticket) bool {
 	// A run cancels only after the season ticket has ended. Both times are from the log of one partition.
 	last := slices.MaxFunc(o.Removed, func(a, b client.RemovedPlace) int { return a.At.Compare(b.At) })
 	return last.Resold || !last.At.After(t.removedAt)
+}
+
+// hasUnusedFreePlace reports whether an order has a place at the price 0 that a run will cancel, or may have cancelled.
+func hasUnusedFreePlace(t *ticket, o *client.Order) bool {
+	isFree := func(p client.Place) bool { return p.Price == 0 }
+	isCancelledLater := func(r client.RemovedPlace) bool {
+		return isFree(r.Place) && r.Why == "cancelled" && !r.Resold && r.At.After(t.removedAt)
+	}
+	return !stays(t, o) && (slices.ContainsFunc(o.Places, isFree) || slices.ContainsFunc(o.Removed, isCancelledLater))
+}
+
+func hasResoldFreePlace(o *client.Order) bool {
+	return slices.ContainsFunc(o.Removed, func(r client.RemovedPlace) bool { return r.Resold && r.Price == 0 })
 }

@@ -24,7 +24,7 @@ type Options struct {
 	DryRun     bool
 	CacheDir   string // for the checkpoint; "" = compare everything
 
-	Out      io.Writer // gets the problems, and the plan of a dry run
+	Out      io.Writer // gets the problems, the withheld tickets, and the plan of a dry run
 	Progress io.Writer
 }
 
@@ -196,7 +196,11 @@ func (r *run) syncMatch(ctx context.Context, key string, next *checkpoint) error
 		reached.Pending = append(reached.Pending, f.orders[0])
 	}
 	next.Matches[key] = reached
-	r.result.Withheld += p.withheld
+	for _, t := range p.withheld {
+		fmt.Fprintf(r.Out, "%s: %s: gets no order, since an earlier ticket for this match was offered, resold, "+
+			"cancelled or passed on\n", key, t)
+	}
+	r.result.Withheld += len(p.withheld)
 	r.result.Synced++
 	return nil
 }

@@ -16,8 +16,9 @@ const ordersPerPage = 1_000
 // ticket is a season ticket, valid or ended.
 type ticket struct {
 	client.Place
-	buyer string
-	valid bool
+	seasonOrder string
+	buyer       string
+	valid       bool
 	// removedAt is when the ticket last left its order. A valid ticket has it if its place was added again.
 	removedAt time.Time
 	// swapped says that a change of its order or a move to another chart has ended the ticket, and named no successor.
@@ -101,7 +102,7 @@ func familiesOf(orders []client.Order) []*family {
 
 		ticketAt := func(p *client.Place) *ticket {
 			if tickets[p.Ticket] == nil {
-				tickets[p.Ticket] = &ticket{Place: *p, buyer: buyerOf(o)}
+				tickets[p.Ticket] = &ticket{Place: *p, seasonOrder: o.Order, buyer: buyerOf(o)}
 				f.tickets = append(f.tickets, tickets[p.Ticket])
 			}
 			return tickets[p.Ticket]
@@ -171,6 +172,14 @@ func (t *ticket) newest() *ticket {
 		t = t.successor
 	}
 	return t
+}
+
+// firstOrder returns the season order of the ticket's first predecessor, or else of the ticket itself.
+func (t *ticket) firstOrder() string {
+	for t.predecessor != nil {
+		t = t.predecessor
+	}
+	return t.seasonOrder
 }
 
 // isReissued reports whether an ended ticket's buyer still has the same place, under another id.
