@@ -263,3 +263,68 @@ func TestAPartnersLatePaymentNeedsABuyerIfANewHoldWould(t *testing.T) {
 	pay.Request.Account = "agency"
 	p.expect(pay, seatmap.CodeNotOnSale)
 }
+
+// heldWithToken returns a hold that a buyer makes with a token for so many places.
+func heldWithToken(n uint64, limit int32, seats ...string) command.Command {
+	c := hold("a", n, seats...)
+	c.Request.Limit = limit
+	return c
+}
+
+func TestALatePaymentMeetsTheLimitOfItsHoldsToken(t *testing.T) {
+	for level, want := range map[uint8]seatmap.Code{
+		feature.GuardedSteps - 1: seatmap.CodeOK, feature.GuardedSteps: seatmap.CodeBuyerLimit,
+	} {
+		p := newPhasesOf(t, "tour:a", level)
+		p.lapsed(heldWithToken(1, 2, "B-1", "B-2"))
+		p.lapsed(heldWithToken(2, 2, "B-3", "B-4"))
+		p.lapsed(hold("a", 3, "B-5", "B-6", "B-7"))
+		p.restart()
+
+		p.expect(p.latePayment(1), seatmap.CodeOK)
+		if got := p.expect(p.latePayment(2), want).Answer; got.Refund != (want != seatmap.CodeOK) {
+			t.Errorf("level %d: Refund is %t", level, got.Refund)
+		}
+		p.expect(p.latePayment(3), seatmap.CodeOK) // no token has made this hold
+
+		overriding := p.latePayment(2)
+		overriding.Request.WithBoxOffice().Override = true
+		p.expect(overriding, seatmap.CodeOK)
+		p.restart()
+	}
+}
+
+func TestAHoldHasTheLimitOfTheRequestThatLastGaveItPlaces(t *testing.T) {
+	splitFor := func(buyer string) seatmap.Request {
+		box := &seatmap.BoxOfficeRequest{Into: idOf(2)}
+		return seatmap.Request{Op: seatmap.OpSplit, Buyer: buyer, Add: named("B-2"), BoxOffice: box}
+	}
+
+	for name, test := range map[string]struct {
+		limit int32
+		step  seatmap.Request
+		paid  uint64
+		want  seatmap.Code
+	}{
+		"a token adds":       {0, seatmap.Request{Op: seatmap.OpChange, Add: named("B-3"), Limit: 3}, 1, seatmap.CodeBuyerLimit},
+		"the server adds":    {3, seatmap.Request{Op: seatmap.OpChange, Add: named("B-3")}, 1, seatmap.CodeOK},
+		"the server removes": {3, seatmap.Request{Op: seatmap.OpChange, Remove: named("B-2")}, 1, seatmap.CodeBuyerLimit},
+		"a part":             {3, splitFor(""), 2, seatmap.CodeBuyerLimit},
+		"a friend's part":    {3, splitFor("friend"), 2, seatmap.CodeOK},
+	} {
+		t.Run(name, func(t *testing.T) {
+			p := newGuardedPhases(t)
+			held := p.expect(heldWithToken(1, test.limit, "B-1", "B-2"), seatmap.CodeOK).Answer
+			test.step.ID = held.ID
+			p.expect(request("a", p.next(), test.step), seatmap.CodeOK)
+			p.nowMillis = held.ExpiresAtMillis
+
+			friends := hold("a", p.next(), "A-1", "A-2", "A-3")
+			friends.Request.Buyer = "friend"
+			friends.Request.WithBoxOffice().Allotments = []string{"fans"}
+			p.expect(friends, seatmap.CodeOK)
+			p.expect(hold("a", p.next(), "B-5", "B-6", "B-7"), seatmap.CodeOK)
+			p.expect(p.latePayment(test.paid), test.want)
+		})
+	}
+}

@@ -17,7 +17,7 @@ func TestAPlaceKeepsItsFare(t *testing.T) {
 	slot, _ := a.m.plan.Slot("A-1-2")
 	floor, _ := a.m.plan.Area("Floor")
 	fare := a.m.fareNumber(keptFare{Fare: Fare{Price: AmountOf(7)}})
-	a.m.applyChange(number, &picks{}, &picks{
+	a.m.applyChange(&Request{}, number, &picks{}, &picks{
 		slots: []uint32{slot}, fares: []uint16{fare}, areas: []areaPick{{area: uint32(floor), quantity: 3, fare: fare}}, seats: 1, places: 4,
 	})
 	total := func(what string, ans *Answer, want int64) {

@@ -76,7 +76,7 @@ func (t *offerTable) heapBytes() int {
 func (m *Map) HeapBytes() int {
 	return m.status.Bytes() + m.owner.Bytes() + m.next.Bytes() + m.areas.Bytes() + m.tallies.Bytes() +
 		m.holds.heapBytes() + m.claims.heapBytes() + m.rosters.heapBytes() + m.buyers.heapBytes() +
-		m.cancelled.heapBytes() + m.offers.heapBytes() + m.fares.slots.Bytes() +
+		m.cancelled.heapBytes() + m.offers.heapBytes() + m.fares.slots.Bytes() + m.tokenLimits.places.Bytes() +
 		m.changes.heapBytes() + m.kept.heapBytes() + m.recent.heapBytes() +
 		m.deadlines.heap.Bytes() + m.tombstones.Bytes() +
 		m.holdIDs.Bytes() + m.buyerNames.Bytes() + m.text.heapBytes() +

@@ -72,6 +72,7 @@ func (m *Map) freeUnneeded(number uint32) {
 	h = m.holds.at(number) // open may have copied the record's page
 	if h.forgotten() {
 		m.sum -= m.holdElement(number)
+		m.setTokenLimit(number, 0)
 		m.text.drop(h.reference)
 		m.leaveBuyer(h.buyer)
 		m.holds.give(number) // gives the record back to the slab, for reuse

@@ -13,7 +13,8 @@ import (
 //
 // confirm calls retake, which changes nothing until checkRetake has passed these steps:
 //  1. pickPast lists the places that the hold had.
-//  2. guard checks the buyer's limits, among them that of the waiting rooms (roomLimitOfRetake).
+//  2. guard checks the buyer's limits, among them those of the waiting rooms (roomLimitOfRetake) and of the hold's
+//     buyer token (tokenlimits.go).
 //  3. checkReturn (reach.go) checks that the places are free, and checkOffersBeforeRetake that no restore has put
 //     their offers in doubt.
 //  4. checkPartnersRetake checks that a partner, which is another seller, may still sell them.
@@ -61,6 +62,7 @@ func (m *Map) retake(d *decision, number uint32) Code {
 	m.addPlaces(h, int(p.places))
 
 	h.waive(d.req) // drops the fees per order, if the request asks for that
+	m.setTokenLimit(number, 0)
 	m.becomeOrder(h, d.req.Reference, d.now)
 	m.close(number)
 	m.freeUnneeded(number) // frees the roster that was kept for this retake
@@ -80,7 +82,8 @@ func (m *Map) checkRetake(d *decision, number uint32, p *picks) Code {
 	if m.terms.Rooms != nil {
 		m.terms.PlacesPerBuyer = m.roomLimitOfRetake(d.now, h)
 	}
-	if code := m.guard(d, &step{buyer: m.buyerID(h.buyer), taken: p.places}); code != CodeOK {
+	taking := step{buyer: m.buyerID(h.buyer), taken: p.places, tokenLimit: m.tokenLimitOf(number)}
+	if code := m.guard(d, &taking); code != CodeOK {
 		return code
 	}
 	if code := m.checkReturn(d, p, m.rosters.at(h.past).first); code != CodeOK {

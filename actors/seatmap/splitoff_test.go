@@ -42,6 +42,9 @@ func (m *model) split(now int64, req *Request) (Answer, bool) {
 		extensions: h.extensions, seats: part.seats, tables: part.tables, areas: part.areas, fares: h.fares,
 		noOrderFee: h.noOrderFee || places < m.placesOf(h),
 	}
+	if buyer == h.buyer {
+		n.tokenLimit = h.tokenLimit
+	}
 	if ofOrder {
 		n.confirmed, m.orders = now, append(m.orders, id)
 		isPaidFee := func(c Charge) bool { return c.Per == FeePerOrder && c.PaidOnly }
