@@ -8,12 +8,17 @@ func (m *Map) answerDue(r *receipt, ans *Answer, limit *AnswerLimit) {
 	if r.code != CodeOK || limit.discards(ans) { // the caller will discard an answer that is too long
 		return
 	}
-	if !r.created { // nothing was changed, so nothing is due
+
+	h := m.holds.at(r.hold)
+	if !r.created { // nothing was changed, so nothing is due, unless the request repeats a forgotten cancellation
+		if r.state == HoldCancelled && m.wasCancelledWith(h, r.key) {
+			ans.Due = -m.totalBeforeCancellation(h)
+			ans.Replayed = true
+		}
 		ans.HasDue = true
 		return
 	}
 
-	h := m.holds.at(r.hold)
 	before := m.rosterBefore(h, r.holdEpoch())
 	if before == nil { // the former places were not kept, so the amount is unknown
 		ans.HasDue = false

@@ -99,7 +99,7 @@ type cancelledTicket struct {
 	ticket   uint32
 	epoch    uint32 // the order's first epoch without this ticket
 	before   uint32 // the ticket that was cancelled before it
-	into     uint32 // for RemovedSplit: the order that has the place now; for RemovedReplaced: the new ticket
+	into     uint32 // RemovedSplit: the order that has the place now; RemovedReplaced: the new ticket; see cancelmark.go
 	fare     uint16
 	why      Removal
 }
