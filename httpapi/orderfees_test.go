@@ -132,3 +132,51 @@ func TestOnlyPricingAndBoxOfficeWaiveFees(t *testing.T) {
 		}
 	}
 }
+
+func TestAPartnerCannotSplitPlacesOffFromAFeePerOrder(t *testing.T) {
+	h := newHarness(t, 1)
+	h.feesOnSale("tour:a")
+	h.opening("tour:b", func(s *client.Settings) { s.Fees = []client.Fee{{Key: "system", Per: "ticket", Amount: 100}} })
+	organiser := h.organiser()
+	pricing := h.with(h.partnerKey("agency-1", "agency"))
+	seller := h.with(h.key(access.Key{
+		Name: "agency-2", Roles: []string{"seller"}, Partner: true, Account: "agency", Allotments: []string{"open"},
+	}))
+
+	three := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 3}}}
+	splitHold := func(c *client.Client, event string) error {
+		hold, err := seller.Hold(h.ctx(), event, client.HoldRequest{Selection: three})
+		h.ok(err)
+		return second(c.Split(h.ctx(), event, hold.Hold, client.SplitRequest{Selection: onePlace}))
+	}
+	sell := func(event string) *client.Order {
+		order, err := seller.Sell(h.ctx(), event, client.SaleRequest{Selection: three})
+		h.ok(err)
+		return order
+	}
+	splitOrder := func(c *client.Client, order *client.Order, places int) (*client.Order, error) {
+		var r client.OrderSplitRequest
+		for _, place := range order.Places[:places] {
+			r.Tickets = append(r.Tickets, place.Ticket)
+		}
+		return c.SplitOrder(h.ctx(), order.Event, order.Order, r)
+	}
+
+	h.refusedField(splitHold(seller, "tour:a"), "seats")
+	order := sell("tour:a")
+	h.refusedField(second(splitOrder(seller, order, 2)), "tickets")
+
+	whole, err := splitOrder(seller, order, 3)
+	h.ok(err)
+	wantEqual(t, "the total after a transfer of all tickets", whole.Total, order.Total)
+
+	// An event without such a fee has nothing to protect, and neither has a part that does not pay it.
+	h.ok(splitHold(seller, "tour:b"))
+	h.ok(second(splitOrder(seller, sell("tour:b"), 2)))
+	for _, allowed := range []*client.Client{pricing, organiser} {
+		h.ok(splitHold(allowed, "tour:a"))
+		part, err := splitOrder(allowed, sell("tour:a"), 2)
+		h.ok(err)
+		h.ok(second(splitOrder(seller, part, 1)))
+	}
+}

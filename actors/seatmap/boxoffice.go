@@ -49,8 +49,8 @@ type BoxOfficeRequest struct {
 	Move    *MoveRequest // OpMove
 	// Metadata changes the metadata of the hold, order or ticket, if the operation succeeds. It needs feature.Metadata.
 	Metadata []MetadataField
-	// MayPrice lets the request set the prices of its places without Override. A node sets it by the caller's role. It
-	// needs feature.Pricing.
+	// MayPrice lets the request set the prices of its places without Override, and lets a partner split places off from
+	// a fee per order. A node sets it by the caller's role. It needs feature.Pricing.
 	MayPrice bool
 	// NoOrderFees makes OpConfirm waive the fees per order. It needs feature.WaivedFees.
 	NoOrderFees bool

@@ -83,6 +83,27 @@ func (m *Map) feesOfPart(h *hold, placesRemain bool) orderFees {
 	return h.orderFees
 }
 
+// checkPartnersSplit refuses a partner's split that takes some places away from a fee per order, unless the partner may
+// waive that fee anyway. The fee would stay with h, which the partner could then release or cancel. A PaidOnly fee
+// counts even if the places cost nothing, since the part could get other places later.
+func (m *Map) checkPartnersSplit(d *decision, h *hold, places int64) Code {
+	if d.req.Account == "" || d.req.boxOffice().MayPrice || m.level < feature.PartnersFees {
+		return CodeOK
+	}
+
+	isPerOrder := func(f Fee) bool { return f.Per != FeePerTicket && f.Amount > 0 }
+	paysFees := h.orderFees == feesCharged || h.orderFees == feesInherited
+	if !paysFees || places == int64(h.places) || !slices.ContainsFunc(m.books[h.book].fees, isPerOrder) {
+		return CodeOK
+	}
+
+	const reason = "a partner needs the role pricing to split places off from a fee per order: "
+	if h.ordered() {
+		return d.invalid("tickets", reason+"name all tickets, or ask the organiser to split the order")
+	}
+	return d.invalid("seats", reason+"remove the places from the hold, and make another hold")
+}
+
 // feeBase counts the places for which a hold or order pays fees.
 type feeBase struct {
 	places  int64

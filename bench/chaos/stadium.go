@@ -189,6 +189,9 @@ func (s *stadium) addPartners(ctx context.Context, operator *client.Client) erro
 		settings := client.KeySettings{
 			Roles: []string{"seller", "gate"}, Partner: true, Account: account, Allotments: []string{account},
 		}
+		if account == partners[0] { // the other partner may not split places off from the fee per order
+			settings.Roles = append(settings.Roles, "pricing")
+		}
 		if s.group != "" {
 			settings.Events = []string{s.group + "*"}
 			settings.Charts = []string{s.chartKey}
