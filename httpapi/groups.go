@@ -56,6 +56,7 @@ func (a *api) postGroupOrder(r *request) {
 	if ofGroup && r.problem != nil && r.problem.code == codeUnknownHold {
 		r.problem.detail = "The group has no such hold. Send holds that were made in single events as holds, by event."
 	}
+	a.keepIfHoldIsElsewhere(r.problem, c)
 }
 
 // extendGroupHold handles POST /v1/groups/{group}/holds/{hold}/extend.

@@ -35,6 +35,7 @@ func (a *api) outcome(w *writer, b *batch, i int) int {
 		p := problemOf(&b.many.Results[i])
 		p = *p.orExpiredPass(t.expiredPass) // says "expired" and not "missing", if an expired pass was left out
 		p.mustRefund = ans.Refund && t.hasOwnKey
+		a.keepIfHoldIsElsewhere(&p, c)
 		a.explain(&p, c.Event)
 		a.countRefusedOperation(c.Request.Op, c.Event, &p)
 

@@ -1,9 +1,12 @@
 package httpapi
 
 import (
+	"cmp"
 	"net/http"
+	"slices"
 	"strings"
 
+	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/seatmap"
 )
 
@@ -26,6 +29,28 @@ func (p *problem) paymentWord(mayBePayment bool) string {
 		return paymentKeep
 	}
 	return ""
+}
+
+// keepIfHoldIsElsewhere withdraws the refund after a confirmation whose hold may belong to another route. An event or
+// group knows its own holds for a day. So a younger hold that it does not know was made for another event, group or
+// account, where the payment may have bought it or may still buy it. The log cannot look there: that route may be in
+// another partition. The refusal stays final on this route.
+func (a *api) keepIfHoldIsElsewhere(p *problem, c *command.Command) {
+	if p == nil || !p.mustRefund || p.code != codeUnknownHold {
+		return
+	}
+
+	nowMillis := a.nodeMillis()
+	isYoung := func(part command.Command) bool {
+		ageMillis := nowMillis - part.Request.ID.Millis() // negative if the cluster's time was set back
+		return max(ageMillis, -ageMillis) < seatmap.KeyLifeMillis
+	}
+	if isYoung(*c) || slices.ContainsFunc(c.Parts, isYoung) {
+		p.mustRefund = false
+		p.detail = cmp.Or(p.detail, "There is no such hold here.") + " The hold is less than a day old, so the payment " +
+			"may have an order in another event, group or account. Keep the money, and send the payment to where the " +
+			"hold was made."
+	}
 }
 
 // opMayPay reports whether an operation of a batch or stream may be a payment. op is 0 if it is not known.

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/actors/command"
 	"github.com/parterre/parterre/actors/feature"
@@ -249,8 +250,52 @@ func TestAGroupsConfirmationGetsNoNewPartDuringAnUpgrade(t *testing.T) {
 	s.refused(s.confirmGroup("p1", "undefined"), client.CodeUnknownHold)
 }
 
-// The manual promises the rule for payments only on one route. These are the gaps that it names.
-func TestTheRuleForPaymentsHoldsOnlyOnOneRoute(t *testing.T) {
+func TestARetryOnAnotherRouteIsNotRefunded(t *testing.T) {
+	s := newTourShop(t)
+	s.opening("other")
+	hold := s.held("tour:a")
+	s.ok(s.confirm("paid", hold))
+	groupHold := s.heldInGroup().Hold
+	s.ok(s.confirmGroup("paid-in-group", groupHold))
+
+	inEvent := func(event, key, hold string) error {
+		return second(s.Confirm(s.ctx(), event, client.ConfirmRequest{Hold: hold, Reference: key}, client.WithKey(key)))
+	}
+	inBatch := func(event, key, hold string) error {
+		body := client.ConfirmRequest{Hold: hold, Reference: key}
+		outcomes, err := s.Batch(s.ctx(), []client.Operation{{Op: client.OpConfirm, Event: event, Key: key, Body: body}})
+		s.ok(err)
+		return outcomes[0].Err()
+	}
+	wantPayment := func(want string, errs ...error) {
+		t.Helper()
+		for i, err := range errs {
+			if p := s.refused(err, client.CodeUnknownHold); p.Payment != want {
+				t.Errorf("request %d: the payment is %q, want %q: %v", i, p.Payment, want, err)
+			}
+		}
+	}
+
+	for range 2 {
+		wantPayment("keep", inEvent("tour:b", "paid", hold), inEvent("other", "paid", hold),
+			inBatch("other", "paid", hold), inEvent("other", "paid-in-group", groupHold), s.confirmGroup("paid", hold),
+			s.confirmJointly("joint", "", hold))
+	}
+	s.ok(s.confirm("paid", hold))
+
+	// A payment that goes astray first is not refunded either, since it can still buy.
+	hold = s.held("tour:a")
+	wantPayment("keep", inEvent("other", "astray", hold))
+	s.ok(s.confirm("astray", hold))
+
+	// An event forgets its own holds after a day, and a very late payment needs no person.
+	old := holdIDAt(time.Now().Add(-25 * time.Hour).UnixNano()).String()
+	wantPayment("refund", inEvent("other", "late", old), inBatch("other", "late", old), s.confirmGroup("late", old),
+		s.confirmJointly("late-joint", "", old), inEvent("other", "given-up", "none"))
+}
+
+// A request with other holds on another route is another purchase. The manual names these cases.
+func TestAKeyOnAnotherRouteWithOtherHoldsIsAnotherPurchase(t *testing.T) {
 	s := newTourShop(t)
 	hold := s.held("tour:a")
 	s.ok(s.confirm("paid-1", hold))
@@ -261,8 +306,7 @@ func TestTheRuleForPaymentsHoldsOnlyOnOneRoute(t *testing.T) {
 	}
 
 	// The key has an order in tour:a. Other routes tell the shop to refund, unless they confirm a hold of tour:a.
-	s.refused(confirmInB("paid-1", hold), client.CodeUnknownHold)
-	s.refused(s.confirmGroup("paid-1", hold), client.CodeUnknownHold)
+	s.refused(confirmInB("paid-1", s.released("tour:b")), client.CodeHoldReleased)
 	s.refused(s.confirmJointly("paid-2", "", s.released("tour:b")), client.CodeHoldReleased)
 
 	// The route where the payment began still has its order.
