@@ -227,7 +227,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/groups/{group}/orders", names: { group }, body, ...options });
   }
 
-  /** Split places off into a new hold. The new hold has the same deadline and prices, and the places are never free in between, so two people can pay separately. The two totals add up to the original total: fees per order stay with the original hold. */
+  /** Split places off into a new hold. The new hold has the same deadline and prices, and the places are never free in between, so two people can pay separately. The two totals add up to the original total: fees per order stay with the original hold. If the hold has such a fee, a partner needs the role pricing. */
   splitHold(event: string, hold: string, body: S.SplitRequest, options?: CallOptions): Promise<S.Hold> {
     return this.call({ method: "POST", route: "/v1/events/{event}/holds/{hold}/split", names: { event, hold }, body, ...options });
   }
@@ -281,7 +281,7 @@ export class Operations extends Transport {
     return this.call({ method: "PATCH", route: "/v1/events/{event}/orders/{order}", names: { event, order }, body, ...options });
   }
 
-  /** Cancel tickets. Without a body, or without tickets, all tickets are cancelled. The answer's due is the refund, as a negative amount. Repeat the request only with the same Idempotency-Key: with another key, the answer has no amount. */
+  /** Cancel tickets. Without a body, or without tickets, all tickets are cancelled. The answer's due is the refund, as a negative amount. Repeat the request only with the same Idempotency-Key: with another key, the answer has no amount. Without tickets, the same key gets the amount however late it comes, from feature level 8 on. */
   cancelOrder(event: string, order: string, body?: S.CancelRequest, options?: CallOptions): Promise<S.Order> {
     return this.call({ method: "POST", route: "/v1/events/{event}/orders/{order}/cancel", names: { event, order }, body, ...options });
   }
@@ -296,7 +296,7 @@ export class Operations extends Transport {
     return this.call({ method: "POST", route: "/v1/events/{event}/orders/{order}/withdraw", names: { event, order }, body, ...options });
   }
 
-  /** Transfer or replace tickets. The places move to a new order, with the same prices and reference. They get new tickets, and the old tickets become void. To transfer them, name another buyer; they then count towards that buyer's limit. To replace lost tickets, split all tickets for the same buyer. */
+  /** Transfer or replace tickets. The places move to a new order, with the same prices and reference. They get new tickets, and the old tickets become void. To transfer them, name another buyer; they then count towards that buyer's limit. To replace lost tickets, split all tickets for the same buyer. If the order has a fee per order, a partner needs the role pricing to split off only some tickets. */
   splitOrder(event: string, order: string, body: S.OrderSplitRequest, options?: CallOptions): Promise<S.Order> {
     return this.call({ method: "POST", route: "/v1/events/{event}/orders/{order}/split", names: { event, order }, body, ...options });
   }

@@ -2630,7 +2630,7 @@ export type BuyerTokenRequest = {
   buyer: string;
   /** The token's lifetime. Default: 900. */
   seconds?: number;
-  /** The buyer's limit of places, even if the event allows more. */
+  /** The buyer's limit of places, even if the event allows more. From feature level 8 on, it also applies to a late payment of the token's holds. */
   places?: number;
   /** Send it instead of places: it is the buyer's limit, and also replaces the event's setting of this name. Needs the role box_office and feature level 6. */
   max_places_per_hold?: number;
