@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -50,7 +51,7 @@ func TestTheOwnerMakesTheFirstKeyWhichMakesTheOthers(t *testing.T) {
 	asBoss := []string{"--endpoints", nodes, "--key-file", keyFile}
 	wantStatus(asBoss...)
 	ask(cli.ExitOK, "key make shop --role seller --events tour-2027:*,opening --expires 2099-12-31", asBoss...)
-	out, errs := ask(cli.ExitOK, "key make shop --role reader", asBoss...)
+	out, errs := ask(cli.ExitOK, "key make shop --role reader --drop-limits", asBoss...)
 	for _, part := range []string{
 		"keeps its secret", "roles: seller → roles: reader", "events: tour-2027:*, opening → events: all", "--account shop",
 	} {
@@ -104,6 +105,41 @@ func TestAccessShowsNodesThatDoNotGoByTheClustersMode(t *testing.T) {
 	if code != cli.ExitOK || !strings.Contains(errs, warning) {
 		t.Errorf("%d %s", code, errs)
 	}
+}
+
+func TestAKeyLosesItsLimitsOnlyOnRequest(t *testing.T) {
+	p := startNodes(t, 1)
+	p.atNewestLevel(t)
+	ask := func(want int, words ...string) string {
+		t.Helper()
+		code, out, errs := call(t, append(strings.Fields(strings.Join(words, " ")), "--data", p.Nodes[0].Dir)...)
+		if code != want {
+			t.Fatalf("%s: exit code %d, want %d: %s%s", words, code, want, out, errs)
+		}
+		return out + errs
+	}
+	const makeKey = "key make shop-2 --role seller"
+	limits := []string{
+		"--events tour:*,gala", "--charts hall", "--allotments fans", "--addresses 203.0.113.0/24", "--account shop",
+		"--expires 2099-12-31T18:00:00Z",
+	}
+	ask(cli.ExitOK, makeKey, strings.Join(limits, " "))
+	before := ask(cli.ExitOK, "key list -o json")
+
+	for i, omitted := range limits {
+		others := strings.Join(slices.Concat(limits[:i], limits[i+1:]), " ")
+		advice := "\n  " + strings.Replace(omitted, " ", " '", 1) + "'\n"
+		if refusal := ask(cli.ExitFailure, makeKey, others); !strings.Contains(refusal, advice) {
+			t.Errorf("the refusal lacks %q: %s", advice, refusal)
+		}
+	}
+	if after := ask(cli.ExitOK, "key list -o json"); after != before {
+		t.Errorf("a refused command has changed the key: %s", after)
+	}
+
+	ask(cli.ExitOK, makeKey, "--role gate", strings.Join(limits, " "))
+	ask(cli.ExitOK, makeKey, "--events * --allotments open,fans --drop-limits")
+	ask(cli.ExitOK, makeKey) // this key is no wider
 }
 
 func TestKeysWithWeakLimitsArePointedOut(t *testing.T) {

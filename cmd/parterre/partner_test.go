@@ -43,7 +43,7 @@ func TestAPartnerIsMadeAndSettledOnTheCommandLine(t *testing.T) {
 		t.Error(keys)
 	}
 	ask(cli.ExitUsage, "order list opening --account=")
-	ask(cli.ExitFailure, "key make agency-1 --role seller")
+	ask(cli.ExitFailure, "key make agency-1 --role seller --drop-limits")
 }
 
 func TestRoomShowWarnsOfALimitThatBindsNoPerson(t *testing.T) {

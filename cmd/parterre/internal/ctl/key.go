@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/parterre/parterre/actors/ops"
+	"github.com/parterre/parterre/cluster/access"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/keypattern"
@@ -25,8 +26,9 @@ import (
 // keyConfig holds the settings of the commands about API keys.
 type keyConfig struct {
 	AskConfig
-	std cli.Streams
-	key client.KeySettings
+	std        cli.Streams
+	key        client.KeySettings
+	dropLimits bool
 }
 
 func newKey(std cli.Streams) *cobra.Command {
@@ -90,6 +92,8 @@ func (c *keyConfig) newMake() *cobra.Command {
 
 	f.Func("expires", "`when` it expires: after a day, as 2027-12-31 (local time), or at a time, as 2027-12-31T18:00:00Z "+
 		"(default: never)", c.setExpiry)
+	f.BoolVar(&c.dropLimits, "drop-limits", false,
+		"let an existing key lose the limits and the account that this command leaves out")
 	_ = cmd.MarkFlagRequired("role") // the flag exists
 	return cmd
 }
@@ -127,10 +131,17 @@ func (c *keyConfig) setExpiry(text string) error {
 // make creates a key, or changes the permissions of an existing one. Only a new key's secret goes to standard output,
 // so that a script can capture it.
 func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
-	// The old key, if there is one, is read only to show what changes.
 	old, err := api.Key(ctx, args[0])
 	if err != nil && client.CodeOf(err) != unknownKey {
 		return err
+	}
+
+	// The cluster refuses any change of a join key, so no flags would help.
+	if old != nil && !c.dropLimits && !slices.Contains(old.Roles, access.RoleJoin) {
+		if omitted := omittedLimits(old, &c.key); len(omitted) > 0 {
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("the key %s exists, and would lose these settings:\n  %s\n"+
+				"Nothing was changed. Repeat them, or add --drop-limits to remove them", args[0], strings.Join(omitted, " ")))
+		}
 	}
 
 	made, err := api.PutKey(ctx, args[0], c.key)
@@ -162,6 +173,39 @@ func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string,
 		c.warnOfMissingLimits(ctx, api, made)
 	}
 	return nil
+}
+
+// omittedLimits returns the flags, written for a shell, that repeat those limits of a key which its new settings lack.
+// The account counts as a limit: under another account, the retry of a sale would sell again.
+func omittedLimits(old *client.Key, next *client.KeySettings) []string {
+	var flags []string
+	omit := func(flag string, values ...string) {
+		flags = append(flags, flag+" '"+strings.ReplaceAll(strings.Join(values, ","), "'", `'\''`)+"'")
+	}
+
+	for _, list := range []struct {
+		flag      string
+		old, next []string
+	}{
+		{"--events", old.Events, next.Events},
+		{"--charts", old.Charts, next.Charts},
+		{"--allotments", old.Allotments, next.Allotments},
+		{"--addresses", old.Addresses, next.Addresses},
+	} {
+		// A key without --allotments sells open places, so it gains nothing if it could sell those before.
+		hadDefault := slices.Contains(list.old, "*") || list.flag == "--allotments" && slices.Contains(list.old, "open")
+		if len(list.old) > 0 && len(list.next) == 0 && !hadDefault {
+			omit(list.flag, list.old...)
+		}
+	}
+
+	if old.Account != "" && old.Account != old.Key && next.Account == "" {
+		omit("--account", old.Account)
+	}
+	if old.ExpiresAt != nil && next.ExpiresAt == nil {
+		omit("--expires", old.ExpiresAt.UTC().Format(time.RFC3339))
+	}
+	return flags
 }
 
 // warnOfNewAccount says which orders a partner's key gains and loses, if its account is new to it. It cannot tell
