@@ -35,6 +35,7 @@ func (a *api) postMove(r *request) {
 	c.Request.Fingerprint = command.Fingerprint(c)
 	a.nameCaller(&r.who, givenRequestID(r.Request), c)
 	if r.problem == nil && a.node.FeatureLevel().Level < feature.KeptCategories {
+		move.AcceptAllotmentLoss = false // older nodes cannot read the field, and refuse no such loss
 		a.checkCategoryLoss(r, event, move)
 	}
 
@@ -98,7 +99,8 @@ func (d *decoder) readMove(move *seatmap.MoveRequest) {
 		"rest":    func() { move.BestAvailable = d.optionalChoice("refuse", "best_available") == 1 }, // the second word
 		"dry_run": func() { move.DryRun = d.Boolean() },
 
-		"accept_category_loss": func() { move.AcceptCategoryLoss = d.Boolean() },
+		"accept_category_loss":  func() { move.AcceptCategoryLoss = d.Boolean() },
+		"accept_allotment_loss": func() { move.AcceptAllotmentLoss = d.Boolean() },
 	}, "chart")
 }
 

@@ -136,6 +136,13 @@ func TestAMoveLosesNoLiveCategoryInSilence(t *testing.T) {
 	}
 
 	move.AcceptCategoryLoss = true
+	_, err := h.MoveEvent(h.ctx(), "opening", move, client.WithKey("k"))
+	h.refusedField(err, "accept_allotment_loss")
+	if p := h.refused(err, client.CodeInvalid); !cmp.Equal(p.Seats, []string{"A-1-2"}) {
+		t.Errorf("%+v", p)
+	}
+
+	move.AcceptAllotmentLoss = true
 	for range 2 {
 		moved, err := h.MoveEvent(h.ctx(), "opening", move, client.WithKey("k"))
 		h.ok(err)
@@ -164,6 +171,7 @@ func TestBelowItsLevelAMoveIsRefusedUntilItAcceptsTheLossOfAllCategories(t *test
 	}
 
 	move.AcceptCategoryLoss = true
+	move.AcceptAllotmentLoss = true // this level does not need it
 	h.ok(second(h.MoveEvent(h.ctx(), "opening", move)))
 	if price := h.priceOf("A-1-1"); price != 12000 {
 		t.Errorf("the seat costs %d", price)

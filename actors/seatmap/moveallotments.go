@@ -2,12 +2,13 @@ package seatmap
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/parterre/parterre/actors/feature"
 )
 
 // When an event moves to another chart (move.go), this file keeps its places blocked, or in their allotments. It also
-// finds out whether to warn of lost allotments.
+// finds the places that the move may open to everybody.
 //
 // Since feature.KeptCategories, a seat's allotment goes to its heir, which is the same seat in the new chart
 // (moveheirs.go), even if the seat's buyer goes elsewhere. For example, both charts have the same seats. A1 is in the
@@ -169,27 +170,50 @@ func (mv *chartMove) keepShares() {
 	}
 }
 
+// acceptAllotmentLoss is the name of MoveRequest.AcceptAllotmentLoss in refusals.
+const acceptAllotmentLoss = "accept_allotment_loss"
+
+// refuseAllotmentLoss refuses a move, and lists the first of the endangered places.
+func refuseAllotmentLoss(d *decision, endangered []string) Code {
+	d.ans.Labels = append(d.ans.Labels, endangered[:min(len(endangered), maxListedUnknown)]...)
+	return d.invalid(acceptAllotmentLoss, "must be true, since the places listed ("+strconv.Itoa(len(endangered))+
+		" in all) are blocked or allotted, and may become open to everybody. If they have new names, give those in "+
+		"places instead. If an entry of places only moves a buyer, leave it out and change the order")
+}
+
+// endangeredPlaces returns the labels of the blocked or allotted places that the move may open to everybody. It has the
+// places that the move drops, if the new chart also has new places: those may be the same ones under other names. It
+// also has the seats with unclear allotments.
+//
+// An allotted place without an owner has the status blocked, too, so only that status is looked for.
+func (mv *chartMove) endangeredPlaces() (labels []string) {
+	from := mv.from
+	isUnclear := mv.hasUnclearAllotments()
+	for slot := range uint32(from.plan.slots) {
+		isDropped := mv.addsSeats && mv.heirs[slot] == none && *from.status.At(slot) == StatusBlocked
+		hasTwoHeirs := isUnclear && mv.heirs[slot] != mv.otherHeirs[slot] &&
+			from.allotments.slots.At(slot).allotment != openPlaces
+		if isDropped || hasTwoHeirs {
+			labels = append(labels, from.plan.Label(slot))
+		}
+	}
+
+	if !mv.addsArea() {
+		return labels
+	}
+	for area := range uint32(len(from.plan.areas)) {
+		if _, found := mv.targetArea(area); !found && from.areas.At(area).Blocked > 0 {
+			labels = append(labels, from.plan.areas[area].Key)
+		}
+	}
+	return labels
+}
+
 // hasUnclearAllotments reports whether the allotments depend on how the request is understood. "From A to B" for a sold
 // seat may rename the seat (mv.heirs), or only move its buyer (mv.otherHeirs).
 func (mv *chartMove) hasUnclearAllotments() bool {
 	return mv.from.allotments != nil && mv.otherHeirs != nil &&
 		!slices.Equal(mv.carriedAllotments(mv.heirs), mv.carriedAllotments(mv.otherHeirs))
-}
-
-// losesAllotments reports whether the move drops blocked or allotted places while the new chart also has new places.
-// The new places may be the dropped ones under other names, and would then be on sale to everybody. An allotted place
-// without an owner has the status blocked, too, so only that status is looked for.
-func (mv *chartMove) losesAllotments() bool {
-	return (mv.addsSeats && mv.dropsBlockedSeat()) || (mv.addsArea() && mv.dropsBlockedArea())
-}
-
-func (mv *chartMove) dropsBlockedSeat() bool {
-	for oldSlot, heir := range mv.heirs {
-		if heir == none && *mv.from.status.At(uint32(oldSlot)) == StatusBlocked {
-			return true
-		}
-	}
-	return false
 }
 
 // addsArea reports whether the new chart has an area that continues no old area.
@@ -201,13 +225,4 @@ func (mv *chartMove) addsArea() bool {
 		}
 	}
 	return slices.Contains(isTarget, false)
-}
-
-func (mv *chartMove) dropsBlockedArea() bool {
-	for oldArea := range uint32(len(mv.from.plan.areas)) {
-		if _, found := mv.targetArea(oldArea); !found && mv.from.areas.At(oldArea).Blocked > 0 {
-			return true
-		}
-	}
-	return false
 }

@@ -166,6 +166,12 @@ func TestAMoveDoesNotGuessWhetherASeatIsRenamedOrItsBuyerMoves(t *testing.T) {
 						t.Errorf("%+v", ans)
 					}
 					q.AcceptCategoryLoss = true
+
+					ans = a.want(t, CodeInvalid, moveWithPrices(q))
+					if ans.Field != acceptAllotmentLoss || strings.Join(ans.Labels, " ") != c.unclear {
+						t.Errorf("%+v", ans)
+					}
+					q.AcceptAllotmentLoss = true
 				}
 
 				a.want(t, CodeOK, moveWithPrices(q))
@@ -253,7 +259,7 @@ func TestABlockFollowsItsSeatToAnOpenSeat(t *testing.T) {
 	}
 }
 
-func TestAMoveWarnsOfAllotmentsThatMayHaveOpened(t *testing.T) {
+func TestAMoveOpensKeptPlacesOnlyOnRequest(t *testing.T) {
 	floor := Selection{Areas: []AreaQuantity{{Area: "Floor", Quantity: 2}}}
 	renamedFloor, err := NewPlan(&PlanSpec{
 		Categories: []CategorySpec{{Key: "std"}}, Areas: []AreaSpec{{Key: "Pit", Section: -1, Capacity: 9}},
@@ -262,28 +268,48 @@ func TestAMoveWarnsOfAllotmentsThatMayHaveOpened(t *testing.T) {
 		t.Fatal(err)
 	}
 
+	block := Request{Op: OpBlock, Add: seats("a")}
 	for name, c := range map[string]struct {
-		before Request
-		move   MoveRequest
-		want   Warnings
+		before     Request
+		move       MoveRequest
+		endangered string
 	}{
-		"a blocked seat is removed": {Request{Op: OpBlock, Add: seats("a")}, MoveRequest{To: rowOf(t, "std", "b")}, 0},
-		"a blocked seat is renamed": {
-			Request{Op: OpBlock, Add: seats("a")}, MoveRequest{To: rowOf(t, "std", "x b")}, WarnLostAllotments,
-		},
+		"a blocked seat is removed":   {block, MoveRequest{To: rowOf(t, "std", "b")}, ""},
+		"a blocked seat is renamed":   {block, MoveRequest{To: rowOf(t, "std", "x b")}, "a"},
+		"an allotted seat is renamed": {allotting("fans", seats("a")), MoveRequest{To: rowOf(t, "std", "x b")}, "a"},
 		"the request has the new name": {
-			allotting("fans", seats("a")), MoveRequest{To: rowOf(t, "std", "x b"), Places: []Swap{{"a", "x"}}}, 0,
+			allotting("fans", seats("a")), MoveRequest{To: rowOf(t, "std", "x b"), Places: []Swap{{"a", "x"}}}, "",
 		},
-		"an area is renamed": {allotting("fans", floor), MoveRequest{To: renamedFloor}, WarnLostAllotments},
+		"an area is renamed": {allotting("fans", floor), MoveRequest{To: renamedFloor}, "Floor"},
+		"the request has the area's name": {
+			allotting("fans", floor), MoveRequest{To: renamedFloor, Places: []Swap{{"Floor", "Pit"}}}, "",
+		},
 	} {
-		a := liveAsker(t, rowOf(t, "std", "a b"))
-		a.want(t, CodeOK, c.before)
-		a.want(t, CodeOK, pausing())
-		for _, c.move.DryRun = range []bool{true, false} {
-			if got := a.want(t, CodeOK, moveTo(c.move)).Warnings; got != c.want {
-				t.Errorf("%s: the warnings are %b", name, got)
+		for _, level := range []uint8{feature.KeptCategories - 1, feature.KeptCategories} {
+			a := liveAsker(t, rowOf(t, "std", "a b"))
+			a.m.At(level)
+			a.want(t, CodeOK, c.before)
+			a.want(t, CodeOK, pausing())
+
+			move := c.move
+			var want Warnings
+			if c.endangered != "" && level == feature.KeptCategories {
+				for _, move.DryRun = range []bool{true, false} {
+					ans := a.want(t, CodeInvalid, moveTo(move))
+					if ans.Field != acceptAllotmentLoss || strings.Join(ans.Labels, " ") != c.endangered {
+						t.Errorf("%s: %+v", name, ans)
+					}
+				}
+				move.AcceptAllotmentLoss = true
+				want = WarnLostAllotments
 			}
+
+			for _, move.DryRun = range []bool{true, false} {
+				if got := a.want(t, CodeOK, moveTo(move)).Warnings; got != want {
+					t.Errorf("%s at level %d: the warnings are %b", name, level, got)
+				}
+			}
+			a.restart(t)
 		}
-		a.restart(t)
 	}
 }

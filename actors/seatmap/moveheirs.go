@@ -19,7 +19,7 @@ import "slices"
 //
 // mv.otherHeirs has the result of the reading that only buyers move. In the last example, its heir of A1 is A1. If the
 // two results would give different categories, the move is refused unless the request accepts that (movecategories.go).
-// For different allotments it warns (moveallotments.go).
+// The same holds for different allotments (moveallotments.go).
 
 // findHeirs sets mv.heirs, mv.otherHeirs and mv.addsSeats.
 func (mv *chartMove) findHeirs() {

@@ -19,6 +19,10 @@ type MoveRequest struct {
 	// Without it, such a move is refused with CodeInvalid, and Problem.Seats lists the seats. It also renames
 	// sold seats, with their categories, where Places could mean that only their buyers move.
 	AcceptCategoryLoss bool `json:"accept_category_loss,omitempty"`
+	// AcceptAllotmentLoss lets the move go on although blocked or allotted places may become open to everybody, as
+	// when the new chart has them under names that Places lacks. Without it, such a move is refused with CodeInvalid
+	// from feature level 8, and Problem.Seats lists the places.
+	AcceptAllotmentLoss bool `json:"accept_allotment_loss,omitempty"`
 }
 
 // Moved is the result of a move or of its dry run.

@@ -50,6 +50,7 @@ func addFieldsOfLevel8(w *world, c *command.Command) {
 	}
 	if q.Op == seatmap.OpMove {
 		q.BoxOffice.Move.AcceptCategoryLoss = w.chance(60)
+		q.BoxOffice.Move.AcceptAllotmentLoss = w.chance(80)
 	}
 }
 

@@ -697,6 +697,8 @@ export type MoveRequest = {
   dry_run?: boolean;
   /** Seats keep the categories that they were moved to with live prices. Where the new chart cannot keep them, the move is refused with invalid, and seats lists up to 1,000 of them. true gives those seats the new chart's categories instead. The move is also refused if it matters to a category whether places renames a sold seat or only moves its buyer, and the charts have different seats: true then renames the seat. Below feature level 8, no seat can keep its category. */
   accept_category_loss?: boolean;
+  /** From feature level 8, a move is refused with invalid if blocked or allotted places may become open to everybody, and seats lists up to 1,000 of them. That is so if the new chart lacks their names and has new places, or if it matters to an allotment whether places renames a sold seat or only moves its buyer. Give the new names in places, or send true: the answer then has the warning allotments_lost. */
+  accept_allotment_loss?: boolean;
 };
 
 export type Moved = {
@@ -712,7 +714,7 @@ export type Moved = {
   /** True if reseated has only its first 60000 places; else left out. The change feed has all of them. */
   truncated?: boolean;
   revision: number;
-  /** allotments_lost: the new chart lacks the names of some blocked or allotted places, and has new places, which are open to everybody. reduced_above_full_price: with the new prices, a reduced ticket type costs more than the full price in a category. More values may be added. */
+  /** allotments_lost: blocked or allotted places may be open to everybody under new names, as accept_allotment_loss has allowed. reduced_above_full_price: with the new prices, a reduced ticket type costs more than the full price in a category. More values may be added. */
   warnings?: string[];
 };
 

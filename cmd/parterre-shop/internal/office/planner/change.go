@@ -233,13 +233,26 @@ func (c *Change) request(d *Date) client.MoveRequest {
 	}
 }
 
+// sendMove sends a move or its dry run. It accepts that kept places may become open, since the date then stays paused
+// for staff to check them. It says so only when the cluster asks, since older nodes refuse the field.
+func (p *Planner) sendMove(ctx context.Context, event string, request client.MoveRequest) (*client.Moved, error) {
+	moved, err := p.core.MoveEvent(ctx, event, request)
+	refusal, isRefused := errors.AsType[*client.Problem](err)
+	if !isRefused || len(refusal.Errors) == 0 || refusal.Errors[0].Field != "accept_allotment_loss" {
+		return moved, err
+	}
+
+	request.AcceptAllotmentLoss = true
+	return p.core.MoveEvent(ctx, event, request)
+}
+
 // tryMove returns the seats that a move would replace, and how many of them must get another seat: see
 // [Planner.endedSeats]. Those come first, so that a long list still has their fields.
 func (p *Planner) tryMove(
 	ctx context.Context, event string, request client.MoveRequest,
 ) (all []client.Reseated, refused int, _ error) {
 	request.DryRun = true
-	moved, err := p.core.MoveEvent(ctx, event, request)
+	moved, err := p.sendMove(ctx, event, request)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -338,7 +351,7 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 	// The warnings are stored first: another step may have to finish a move whose answer is lost.
 	trial := request
 	trial.DryRun = true
-	moved, err := p.core.MoveEvent(ctx, d.Event, trial)
+	moved, err := p.sendMove(ctx, d.Event, trial)
 	if err == nil {
 		d.Warnings = moved.Warnings
 		if err := p.save(updateChange, c); err != nil {
@@ -349,7 +362,7 @@ func (p *Planner) move(ctx context.Context, c *Change, d *Date, tried []client.R
 		if err := p.Sale.NoteFormerNames(ctx, d.Event, moved.Reseated); err != nil {
 			return err
 		}
-		moved, err = p.core.MoveEvent(ctx, d.Event, request)
+		moved, err = p.sendMove(ctx, d.Event, request)
 	}
 
 	switch {
