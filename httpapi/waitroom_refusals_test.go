@@ -61,3 +61,32 @@ func TestPhases_EachRefusedDeletionNamesTheNextStep(t *testing.T) {
 	h.ok(h.LeaveRoom(h.ctx(), tourDate, visitor.Token))
 	h.refusedSaying(h.DeleteRoom(h.ctx(), tourDate), client.CodeInUse, "parterre event state paused "+tourDate)
 }
+
+func TestASecondPutBringsNoDrawForwardByLeavingItsTimeOut(t *testing.T) {
+	h := newTour(t)
+	later := time.Now().Add(time.Hour)
+	for name, allotments := range map[string][]string{"": nil, "fans": {"fans"}} {
+		put := func(opens *time.Time, maxInside int) (*client.RoomReceipt, error) {
+			settings := client.RoomSettings{Mode: "random", OpensAt: opens, MaxInside: maxInside, Allotments: allotments}
+			return h.PutRoom(h.ctx(), tourDate, settings, client.InRoom(name))
+		}
+		h.ok(second(put(&later, 10)))
+
+		p := h.refused(second(put(nil, 20)), client.CodeRoomFixed)
+		if len(p.Errors) != 1 || p.Errors[0].Field != "opens_at" {
+			t.Errorf("room %q: %+v", name, p)
+		}
+
+		room, err := put(&later, 20)
+		h.ok(err)
+		if room.Phase != "pre_queue" {
+			t.Errorf("the room %q is in the phase %s", name, room.Phase)
+		}
+
+		room, err = put(new(time.Now().Add(-time.Minute)), 20)
+		h.ok(err)
+		if room.Phase == "pre_queue" {
+			t.Errorf("the room %q has not opened", name)
+		}
+	}
+}

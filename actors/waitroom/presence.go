@@ -28,6 +28,7 @@ const (
 func (r *Room) At(level uint8) {
 	r.sweepsBuyers = level >= feature.LastingLimits
 	r.notesFirstCall = level >= feature.FirstCall
+	r.keepsDraws = level >= feature.KeptDraws
 	r.takesSameMode = level >= feature.Desk
 	r.trustsPuts = level >= feature.WholeRoomSettings
 	switch calls := level >= feature.PresenceChecks; {

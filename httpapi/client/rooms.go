@@ -192,7 +192,8 @@ type Invitation struct {
 	Round      int       `json:"round,omitempty"` // of its room
 }
 
-// PutRoom makes a waiting room, or changes its settings. Like all calls about a room, it takes the option InRoom.
+// PutRoom makes a waiting room, or replaces all its settings: PatchRoom changes single ones. Like all calls about a
+// room, it takes the option InRoom.
 func (c *Client) PutRoom(ctx context.Context, event string, s RoomSettings, options ...Option) (*RoomReceipt, error) {
 	return into[RoomReceipt](ctx, c, http.MethodPut, roomPath(event, "", options), s, options)
 }

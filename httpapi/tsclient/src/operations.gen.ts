@@ -466,7 +466,7 @@ export class Operations extends Transport {
     return this.call({ method: "GET", route: "/v1/events/{event}/room", names: { event }, ...options });
   }
 
-  /** Create a waiting room, or replace its settings. Omitted and null settings take their defaults: use PATCH to change a single value. Settings that visitors rely on are fixed: lanes once a visitor has joined, the mode once the pre-queue is open, and times once they have passed. If the opening time is omitted or in the past, the room opens at once. */
+  /** Create a waiting room, or replace its settings. Omitted and null settings take their defaults: use PATCH to change a single value. Settings that visitors rely on are fixed: lanes once a visitor has joined, the mode once the pre-queue is open, and times once they have passed. If the opening time is omitted or in the past, the room opens at once. But from feature level 8, mode random without opens_at gets room_fixed if the room has an opening time in the future. */
   putRoom(event: string, body: S.RoomSettings & { mode: unknown }, options?: CallOptions): Promise<S.RoomReceipt> {
     return this.call({ method: "PUT", route: "/v1/events/{event}/room", names: { event }, body, ...options });
   }
