@@ -211,7 +211,7 @@ func TestAGreetingOfVersion1IsReadForEver(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if got, err := readHello(bytes.NewReader(frame)); err != nil || got != want {
+	if got, err := readHello(bytes.NewReader(frame)); err != nil || !cmp.Equal(got, want) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }

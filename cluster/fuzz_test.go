@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/parterre/parterre/raftlog"
 )
@@ -29,7 +30,7 @@ func FuzzHello(f *testing.F) {
 		if err := writeFrame(&again, h); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := readHello(&again); err != nil || got != h {
+		if got, err := readHello(&again); err != nil || !cmp.Equal(got, h, cmpopts.EquateEmpty()) {
 			t.Errorf("%+v was read again as %+v, %v", h, got, err)
 		}
 	})

@@ -27,6 +27,9 @@ type hello struct {
 	Starts *startHistory `json:"starts,omitempty"`
 	// Forgotten is set in an answer if the greeting has shown such a copy. It is the start that the copy lacks.
 	Forgotten *start `json:"forgotten,omitempty"`
+	// Applied is set in an answer to a voter. It has, for each partition, the newest entry that this voter has reported
+	// as applied, which shows if its log was rolled back (rollback.go). Versions up to 1.0.0 do not send it.
+	Applied []uint64 `json:"applied,omitempty"`
 }
 
 const (

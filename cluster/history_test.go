@@ -7,6 +7,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -160,6 +161,7 @@ func TestTheLongestGreetingFits(t *testing.T) {
 	err := writeFrame(&b, hello{
 		Format: 1, Node: strings.Repeat("n", MaxNodeNameBytes), Cluster: nodeFileID, Partitions: MaxPartitions,
 		Stage: stageBootstrapped, Starts: &h, Forgotten: &last,
+		Applied: slices.Repeat([]uint64{math.MaxUint64}, MaxPartitions),
 	})
 	if err != nil {
 		t.Fatal(err)

@@ -29,12 +29,14 @@ type partition struct {
 	transferring atomic.Bool                // an operator's transfer is under way
 	settingBack  atomic.Bool                // its log time is being set back
 	settled      atomic.Pointer[settlement] // the member list that its Raft configuration matches; nil = unknown
+	// archivedAtStart is where the archive ended when this node started, if that was after the log's end; else 0.
+	archivedAtStart uint64
 }
 
 // open opens every group. Called once, when the directory is formed: from here on this node votes.
-func (n *Node) open() error {
+func (n *Node) open(w *witnesses) error {
 	for i := range n.meta.Partitions {
-		part, err := n.openPartition(uint32(i), groupDir(n.dataDir.dir, i))
+		part, err := n.openPartition(uint32(i), groupDir(n.dataDir.dir, i), w)
 		if err != nil {
 			return err
 		}
@@ -46,7 +48,7 @@ func (n *Node) open() error {
 	return nil
 }
 
-func (n *Node) openPartition(id uint32, dir string) (*partition, error) {
+func (n *Node) openPartition(id uint32, dir string, w *witnesses) (*partition, error) {
 	part := &partition{id: id}
 	options := actors.Options{
 		Partition: id, Logger: n.log,
@@ -63,7 +65,7 @@ func (n *Node) openPartition(id uint32, dir string) (*partition, error) {
 	}
 	part.machine = actors.NewPartition(options)
 
-	stream := &checkedStream{Stream: n.port.Stream(id), node: n}
+	stream := &checkedStream{Stream: n.port.Stream(id), node: n, part: part}
 	group, err := raftlog.Open(raftlog.Config{
 		Partition: id, Node: n.meta.Node, Dir: dir, LogStore: n.meta.LogStore, Keys: n.cfg.Keys, Members: n.meta.Members,
 		Stream: stream,
@@ -76,6 +78,7 @@ func (n *Node) openPartition(id uint32, dir string) (*partition, error) {
 		QueueCommands:     n.cfg.Limits.QueueCommands, WrapDisk: n.cfg.WrapDisk, Journal: part.journal,
 		Archive: n.cfg.Archive.Store != nil, DiskMeter: &n.health.meter, CachedWrites: n.cfg.CachedWrites,
 		MayTakeOver: func(peer string) bool { return n.mayTakeOver(id, peer) },
+		CheckLog:    func(last uint64, stamped *raft.Log) error { return n.checkLog(part, w, last, stamped) },
 	})
 	if err != nil {
 		part.machine.Stop()
@@ -92,6 +95,9 @@ func (n *Node) openPartition(id uint32, dir string) (*partition, error) {
 
 // openError explains to the operator why a partition's group could not be opened.
 func (n *Node) openError(id uint32, dir string, err error) error {
+	if _, isExplained := errors.AsType[*StartError](err); isExplained {
+		return err
+	}
 	if errors.Is(err, raftlog.ErrNoState) {
 		return &StartError{
 			Problem: fmt.Sprintf("partition %d of the formed node %s has no data in %s", id, n.meta.Node, dir),
@@ -108,6 +114,7 @@ func (n *Node) openError(id uint32, dir string, err error) error {
 type checkedStream struct {
 	*peerport.Stream
 	node  *Node
+	part  *partition
 	group atomic.Pointer[raftlog.Group] // nil while it is being opened
 }
 
@@ -133,11 +140,15 @@ func (s *checkedStream) DialMember(node string, address raft.ServerAddress, time
 	}
 
 	// Neither side may count a node that runs from an older copy of its directory (see starts.go).
-	if err := s.node.exchangeStarts(s.node.ctx, raftlog.Member{Node: node, Peer: string(address)}); err != nil {
+	if _, err := s.node.exchangeStarts(s.node.ctx, raftlog.Member{Node: node, Peer: string(address)}); err != nil {
 		if _, final := errors.AsType[*StartError](err); final {
 			s.node.failStop(err)
 		}
 		return nil, err
+	}
+	// A follower needs no connection of its own, so only its elections fail (see rollback.go).
+	if s.part.isBehindArchive() {
+		return nil, errBehindArchive
 	}
 
 	conn, err := s.Stream.DialNode(node, address, timeout)

@@ -32,6 +32,9 @@ type peerState struct {
 	// clusterTime is the same reading by the cluster's time, or nil if the peer did not know that time.
 	clusterTime *reading
 	trips       recentTrips // how long the newest exchanges with the peer took
+	// applied has the highest index that the peer has reported for each partition as a voter. It is immutable. The newest
+	// report does not do, since a restarted node applies its log again.
+	applied []uint64
 }
 
 // peerTable holds the newest report of each peer (see gossip.go), and the leaders that follow from the reports.
@@ -94,6 +97,26 @@ func (t *peerTable) noteAnswered(r *report, now time.Time, clock reading) {
 	}
 
 	t.updateLeaders(now)
+}
+
+// noteApplied raises what a peer is known to have applied.
+func (t *peerTable) noteApplied(r *report) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	state := t.stateOf(r.Node)
+	applied := make([]uint64, len(r.Partitions))
+	copy(applied, state.applied)
+	for i, p := range r.Partitions {
+		applied[i] = max(applied[i], p.Applied)
+	}
+	state.applied = applied
+}
+
+// appliedBy returns what noteApplied has noted of a peer, or nil.
+func (t *peerTable) appliedBy(node string) []uint64 {
+	state, _ := t.lookup(node, time.Time{})
+	return state.applied
 }
 
 // noteUnreachable notes that a peer did not answer.

@@ -90,7 +90,7 @@ type startsRecord struct {
 	Created  string           `json:"born,omitempty"`
 	Own      startHistory     `json:"own"`
 	Received map[string]start `json:"heard,omitempty"` // the newest start of each other member that this node knows of
-	// Forgot describes a start that a member knew and this directory did not. If set, the node must never start again.
+	// Forgot describes a start or an entry that a member knew and this directory lacks. If set, the node never starts.
 	Forgot string `json:"forgot,omitempty"`
 }
 
@@ -256,61 +256,70 @@ func (s *starts) forgetRemoved(list *memberList) {
 }
 
 // announceStart counts this start, and announces it to the members before any group is open. An unreachable member
-// learns of the start before the first Raft connection.
-func (n *Node) announceStart() error {
+// learns of the start before the first Raft connection. It returns what the members remember of this node's logs.
+func (n *Node) announceStart() (*witnesses, error) {
 	if err := n.dataDir.starts.recordOwnStart(); err != nil {
-		return err
+		return nil, err
 	}
 
 	peers := n.members().peers
+	applied := make([][]uint64, len(peers))
 	errs := make([]error, len(peers))
 	var wg sync.WaitGroup
 	for i, p := range peers {
 		at := raftlog.Member{Node: p.member.Node, Peer: n.addressOf(p.member.Node)}
-		fatalOnPanic.GoIn(&wg, func() { errs[i] = n.exchangeStarts(n.ctx, at) })
+		fatalOnPanic.GoIn(&wg, func() { applied[i], errs[i] = n.exchangeStarts(n.ctx, at) })
 	}
 	wg.Wait()
 
 	// Only two kinds of error end the start. All others mean that a member cannot be asked now.
 	all := errors.Join(errs...)
 	if final, ok := errors.AsType[*StartError](all); ok {
-		return final
+		return nil, final
 	}
 	if errors.Is(all, peerport.ErrRemoved) {
 		saveErr := n.dataDir.advance(stageRemoved)
-		return errors.Join(removedError(n.meta.Node, n.dataDir.dir), saveErr)
+		return nil, errors.Join(removedError(n.meta.Node, n.dataDir.dir), saveErr)
 	}
-	return nil
+
+	w := &witnesses{applied: map[string][]uint64{}}
+	for i, p := range peers {
+		w.applied[p.member.Node] = applied[i]
+	}
+	return w, nil
 }
 
-// exchangeStarts exchanges starts with a member. A StartError says that this node must not go on: its directory is an
-// older copy, or cannot be written. Any other error says that Raft must not talk to that member now.
-func (n *Node) exchangeStarts(ctx context.Context, m raftlog.Member) error {
+// exchangeStarts exchanges starts with a member, and returns its hello.Applied. A StartError says that this node must
+// not go on: its directory is an older copy, or cannot be written. Any other error says that Raft must not talk to that
+// member now.
+func (n *Node) exchangeStarts(ctx context.Context, m raftlog.Member) (applied []uint64, err error) {
 	h, err := n.founder.greet(ctx, m)
 	if err != nil {
-		return err
+		return nil, err
 	}
-
-	// The reason is stored, so that this directory is refused even when that member is unreachable.
 	if h.Forgotten != nil {
-		s := n.dataDir.starts
-		text := fmt.Sprintf("%s remembers start %d of node %s, which this folder does not remember",
-			m.Node, h.Forgotten.Number, n.meta.Node)
-		saveErr := s.update(func(r *startsRecord) { r.Forgot = text })
-		return errors.Join(olderCopy(s.dir, text), saveErr)
+		return nil, n.dataDir.starts.markOlder(fmt.Sprintf(
+			"%s remembers start %d of node %s, which this folder does not remember", m.Node, h.Forgotten.Number, n.meta.Node))
 	}
 
 	forgotten, err := n.noteStart(h)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	switch {
 	case forgotten != nil:
-		return fmt.Errorf("cluster: %s runs from an older copy of its folder", m.Node)
+		return nil, fmt.Errorf("cluster: %s runs from an older copy of its folder", m.Node)
 	case h.Starts == nil && n.greetingsDemanded():
-		return fmt.Errorf("cluster: %s does not report its starts", m.Node)
+		return nil, fmt.Errorf("cluster: %s does not report its starts", m.Node)
 	}
-	return nil
+	return h.Applied, nil
+}
+
+// markOlder returns the error for an older copy. It stores what the directory has forgotten, so that the directory is
+// refused even when the member that knows better is unreachable.
+func (s *starts) markOlder(forgot string) error {
+	saveErr := s.update(func(r *startsRecord) { r.Forgot = forgot })
+	return errors.Join(olderCopy(s.dir, forgot), saveErr)
 }
 
 // serveHello answers a greeting, for as long as the node runs.
@@ -330,6 +339,7 @@ func (n *Node) answerHello(theirs hello) (hello, error) {
 		return hello{}, err
 	}
 	own.Forgotten = forgotten
+	own.Applied = n.peerTable.appliedBy(theirs.Node)
 	return own, nil
 }
 
