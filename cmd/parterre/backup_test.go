@@ -107,7 +107,7 @@ func wantTwoClusters(t *testing.T, dir string) {
 
 	restored := filepath.Join(t.TempDir(), "restored")
 	_, warnings := parterre(t, cli.ExitOK, "", "restore", "--from", "file://"+dir, "--node", "n1", "--data", restored)
-	for _, want := range []string{"never start the former nodes", "signing keys, unencrypted"} {
+	for _, want := range []string{"never start the former nodes", "NOTHING STOPS", "signing keys, unencrypted"} {
 		if !strings.Contains(warnings, want) {
 			t.Errorf("restore does not say %q: %s", want, warnings)
 		}

@@ -56,20 +56,48 @@ func settingsOfNodeAt(address string) server.Settings {
 	return settings
 }
 
-// defaultToNodeKeys takes the keys of this host's node if the address is that node's. A flag wins, even if it is empty.
+// settingsWithKeysFor returns the settings of this host's node if its keys are meant for an address, or else nil. That
+// holds for the node's own address, and for its encrypted nightly backups.
+func settingsWithKeysFor(address string) server.Settings {
+	if !isEncryptedBelow(server.Backups+"/node", backupAddress(address)) {
+		return settingsOfNodeAt(address)
+	}
+	settings, _ := server.ReadSettings(server.NodeSettings) // without that file, the command asks for a key
+	return settings
+}
+
+// isEncryptedBelow reports whether an address is in a local directory, and has an encrypted backup. Backups from before
+// the node had a key are plain, and keys would not open them.
+func isEncryptedBelow(dir string, address backupAddress) bool {
+	if address.directory() == "" || !isWithin(address.directory(), dir) {
+		return false
+	}
+
+	ctx := context.Background()
+	store, one, err := archive.Find(ctx, string(address))
+	if err != nil { // the command meets that error again
+		return false
+	}
+	_, err = archive.CheckKeys(ctx, store, one.ID, 0)
+	return errors.Is(err, archive.ErrEncrypted)
+}
+
+// defaultToNodeKeys takes the keys of this host's node if they are meant for the address. A flag wins, even if it is
+// empty.
 func (a *archiveAccess) defaultToNodeKeys(f *pflag.FlagSet, address string) {
 	if a.recoveryKeyFile != "" { // that key must work when the node's files are lost
 		return
 	}
 
-	settings := settingsOfNodeAt(address)
+	settings := settingsWithKeysFor(address)
 	if !f.Changed(node.ArchiveKeySetting) {
 		a.archiveKeyFile = cmp.Or(a.archiveKeyFile, settings[node.ArchiveKeySetting])
 	}
 	if !f.Changed(node.EncryptionKeySetting) {
 		a.encryptionKeyFile = cmp.Or(a.encryptionKeyFile, settings[node.EncryptionKeySetting])
 	}
-	if settings.EncryptsArchive() {
+	// A nightly backup may be of a former cluster, so only the node's own address must have the node's cluster.
+	if settingsOfNodeAt(address).EncryptsArchive() {
 		a.usesNodeKeys = true
 		a.nodeDataDir = settings.Data()
 	}

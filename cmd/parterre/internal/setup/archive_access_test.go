@@ -224,3 +224,22 @@ func TestVerifyingNamesTheClusterThatWasMadeFromAnArchive(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAnEncryptedNightlyBackupGetsTheNodesKeys(t *testing.T) {
+	encrypted, plain := newBackupPlace(t), newBackupPlace(t)
+	encrypted.add("a", encrypted.own, 0)
+	plain.add("a", nil, 0)
+	nightly := filepath.Dir(backupAddress(plain.address).directory())
+
+	for address, want := range map[string]bool{
+		encrypted.address: true, encrypted.address + "/" + idOf("a"): true, plain.address: false,
+		"file://" + nightly + "/missing": false,
+	} {
+		if got := isEncryptedBelow(nightly, backupAddress(address)); got != want {
+			t.Errorf("%s: %v", address, got)
+		}
+	}
+	if isEncryptedBelow(t.TempDir(), backupAddress(encrypted.address)) {
+		t.Error("a backup elsewhere counts as nightly")
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/parterre/parterre/cmd/internal/server"
 	"github.com/parterre/parterre/cmd/parterre/internal/node"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/lastcopy"
 	"github.com/parterre/parterre/internal/osuser"
 )
 
@@ -77,6 +78,9 @@ func (s *setupRun) checkBackup(ctx context.Context) error {
 	if err := s.checkMayRestartNode(ctx); err != nil {
 		return err
 	}
+	if err := s.confirmArchiveEnds(ctx, server.IsTerminal); err != nil {
+		return err
+	}
 
 	if s.backupStep == "" { // with a step, `parterre-shop setup` has found the credentials already
 		if err := s.prompt().FindCredentials(ctx, string(s.backupTo)); err != nil {
@@ -87,6 +91,22 @@ func (s *setupRun) checkBackup(ctx context.Context) error {
 		return err
 	}
 	return s.checkEncryption(ctx)
+}
+
+// confirmArchiveEnds warns if --backup none would end an archive, which an operator may not expect who only wants to end
+// the shop's warning about copies. Only a terminal is asked, since scripts for release 1.0.0 have no answer.
+func (s *setupRun) confirmArchiveEnds(ctx context.Context, isTerminal func() bool) error {
+	if s.backupTo != lastcopy.Declined || !s.archiveAddress().isSet() {
+		return nil
+	}
+
+	fmt.Fprintf(s.out, "Warning: --backup none ends this host's hourly copies, and also its node's archive at %s.\n"+
+		"A restore from there will lack later sales, and cannot stop this server from selling the same seats.\n",
+		s.archiveAddress())
+	if isTerminal() && !isYes(s.prompt().Ask(ctx, "End the archive? (yes/no) ")) {
+		return errors.New("the answer was not yes")
+	}
+	return nil
 }
 
 // checkNoBackupVariables returns an error if the service's environment has a setting that concerns backups. The node

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bufio"
 	"strings"
 	"testing"
 	"time"
@@ -122,5 +123,30 @@ func TestARestoreMarksOnlyWhatItReplaces(t *testing.T) {
 	succeeds(r.markShopHostReplaced(ctx, s))
 	if is(s.IsReplaced(ctx, s.publicKey, "c", "n1")) {
 		t.Error("an earlier cluster's copy has stopped the host that has its name now")
+	}
+}
+
+func TestDecliningBackupsAsksBeforeItEndsAnArchive(t *testing.T) {
+	const running = "file:///mnt/backup"
+	for name, c := range map[string]struct {
+		archive, flag, answer                string
+		isTerminal, wantsWarning, wantsError bool
+	}{
+		"yes":             {archive: running, flag: "none", answer: "yes\n", isTerminal: true, wantsWarning: true},
+		"no":              {archive: running, flag: "none", answer: "\n", isTerminal: true, wantsWarning: true, wantsError: true},
+		"a script":        {archive: running, flag: "none", wantsWarning: true},
+		"no archive":      {flag: "none", isTerminal: true},
+		"declined before": {archive: "none", flag: "none", isTerminal: true},
+		"another address": {archive: running, flag: "file:///mnt/other", isTerminal: true},
+	} {
+		var out strings.Builder
+		s := &setupRun{out: &out, in: bufio.NewReader(strings.NewReader(c.answer))}
+		s.settings = server.Settings{"archive": c.archive}
+		s.backupTo = backupAddress(c.flag)
+
+		err := s.confirmArchiveEnds(t.Context(), func() bool { return c.isTerminal })
+		if (err != nil) != c.wantsError || strings.Contains(out.String(), "archive at "+running) != c.wantsWarning {
+			t.Errorf("%s: %v: %s", name, err, &out)
+		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"net"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -104,7 +105,7 @@ func (c *recoverConfig) run(ctx context.Context, in io.Reader, std cli.Streams) 
 		return nil
 	}
 
-	self, err := c.firstMember(ctx, remains)
+	self, err := c.firstMember(ctx, std.Out, remains)
 	if err != nil {
 		return err
 	}
@@ -180,7 +181,7 @@ func (c *recoverConfig) askConsent(
 
 // firstMember returns the new cluster's first node. While former members still answer, it must not reuse a member's
 // address: they would find it there, and stop.
-func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (raftlog.Member, error) {
+func (c *successorConfig) firstMember(ctx context.Context, out io.Writer, r *cluster.Remains) (raftlog.Member, error) {
 	self := raftlog.Member{Node: cmp.Or(c.node, r.Node()), Peer: c.peer}
 
 	members := r.Members()
@@ -193,6 +194,7 @@ func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (
 	}
 
 	if !r.HasMemberAt(self.Peer) {
+		warnIfFormerAnswers(out, members, func() []string { return r.Answering(ctx) })
 		return self, nil
 	}
 	if there := r.Answering(ctx); len(there) > 0 {
@@ -201,6 +203,23 @@ func (c *successorConfig) firstMember(ctx context.Context, r *cluster.Remains) (
 			strings.Join(there, ", "))
 	}
 	return self, nil
+}
+
+// warnIfFormerAnswers warns of a former cluster that still runs. That is no reason to refuse, since a rehearsal looks the
+// same. Members at loopback addresses are not asked: on another machine, another node would answer there.
+func warnIfFormerAnswers(out io.Writer, members []raftlog.Member, answering func() []string) {
+	isRemote := func(m raftlog.Member) bool {
+		host, _, _ := net.SplitHostPort(m.Peer) // a member's address was checked
+		return host != "localhost" && !net.ParseIP(host).IsLoopback()
+	}
+	if !slices.ContainsFunc(members, isRemote) {
+		return
+	}
+
+	if there := answering(); len(there) > 0 {
+		fmt.Fprintf(out, "THE FORMER CLUSTER MAY STILL SELL: there is an answer at the address of %s.\n"+
+			"Unless this is a rehearsal, stop all its nodes before the new cluster starts.\n", strings.Join(there, ", "))
+	}
 }
 
 // found founds the new cluster: it writes its data directory, and tells the operator how to start its nodes.
@@ -221,6 +240,8 @@ func (c *successorConfig) found(
 %s holds the new cluster %s, made from %s.
 On a host from 'parterre setup', or after 'setup --backup': make that directory the service's data directory, and run
 'sudo parterre setup'. It stops the former cluster through the backup address, and starts the node.
+Without a backup address, without 'parterre setup' and in containers, NOTHING STOPS THE FORMER NODES: if they run or
+come back, they sell the same seats. Unless this is a rehearsal, switch their machines off first, and keep them off.
 On any other host, start the first node by hand:
   parterre serve --node %s --peer %s --data %s …
 Without a token from setup, add each other node, with an empty data directory, under its old name or a new one:

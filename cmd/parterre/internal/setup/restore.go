@@ -116,7 +116,7 @@ func (c *restoreConfig) readKeyFlags(f *pflag.FlagSet) error {
 	c.access.encryptionKeyFile = c.encryptionKeyFile
 	c.access.defaultToNodeKeys(f, c.from)
 	if !f.Changed(node.EncryptionKeySetting) {
-		c.encryptionKeyFile = cmp.Or(c.encryptionKeyFile, settingsOfNodeAt(c.from)[node.EncryptionKeySetting])
+		c.encryptionKeyFile = cmp.Or(c.encryptionKeyFile, settingsWithKeysFor(c.from)[node.EncryptionKeySetting])
 	}
 	return nil
 }
@@ -189,7 +189,7 @@ func (c *restoreConfig) reportLaterOrders(
 func (c *restoreConfig) foundPaused(
 	ctx context.Context, out io.Writer, r *cluster.Remains, all []*cluster.Rebuilt, keys *disk.Keys,
 ) error {
-	self, err := c.firstMember(ctx, r)
+	self, err := c.firstMember(ctx, out, r)
 	if err != nil {
 		return err
 	}
