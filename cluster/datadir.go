@@ -97,6 +97,9 @@ func (data *dataDir) load(c *Config) error {
 		if err := data.meta.matches(c); err != nil {
 			return err
 		}
+		if err := data.checkNotSucceeded(); err != nil {
+			return err
+		}
 		return data.starts.checkNotCopied() // refuses a copy of the directory
 	}
 
