@@ -50,7 +50,7 @@ func (s *Store) IsBackupOverdue(ctx context.Context) (bool, error) {
 // LacksFirstBackup reports whether the shop has sold for longer than a nightly backup may take, and knows of none.
 func (s *Store) LacksFirstBackup(ctx context.Context) (lacks bool, _ error) {
 	err := s.QueryRowContext(ctx, `select backed_up = 0
-		and exists (select 1 from purchases where sold_at > 0 and sold_at < $1) from shop`,
+		and exists (select 1 from purchases where sold_at != 0 and sold_at between 1 and $1) from shop`,
 		time.Now().Add(-nightlyPatience).UnixMilli()).Scan(&lacks)
 	return lacks, err
 }

@@ -63,7 +63,7 @@ func (r *Recovery) WritesInvoices(ctx context.Context) (writes bool, _ error) {
 		return true, nil
 	}
 
-	err = r.sale.Store.QueryRowContext(ctx, `select exists (select 1 from invoices)`).Scan(&writes)
+	err = r.sale.Store.QueryRowContext(ctx, `select coalesce(max(number), 0) > 0 from invoices`).Scan(&writes)
 	return writes, err
 }
 

@@ -30,6 +30,7 @@ var allowedScans = []allowedScan{
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
 	{`purchases_by_sale`, `order by at desc limit`, "the newest orders; for a key of few events, only the index is read"},
 	{`purchases_by_sale`, `sold_at >= \$1 and reserved_until > 0`, "the comparison reads only its period"},
+	{`purchases_by_sale`, `^select backed_up = 0 and exists `, "stops at the first entry of the index"},
 	{`purchases_reserved`, ``, "it has only the reservations that are open or being settled"},
 	{`purchases_owing`, ``, "it has only the orders whose buyers owe money"},
 	{`positions|staff_passkeys`, `^delete from (positions|staff_passkeys$)`, "a few rows, which a recovery deletes"},
