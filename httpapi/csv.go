@@ -28,12 +28,12 @@ const (
 	maxCSVPause = 100 * time.Millisecond
 )
 
-// Columns of the files; prices are in minor units, as everywhere.
+// Columns of the files; prices are in minor units, as everywhere. New columns go last, since programs may count them.
 var (
 	orderColumns = []string{
 		"event", "order", "ticket", "state", "buyer", "reference", "kind", "place", "category", "price_minor_units",
 		"currency", "created_at", "confirmed_at", "cancelled_at", "ticket_type", "fees_minor_units", "metadata",
-		"ticket_metadata",
+		"ticket_metadata", "offered_at", "resold",
 	}
 	holdColumns = []string{
 		"event", "hold", "state", "buyer", "kind", "place", "quantity", "category", "price_minor_units", "currency",
@@ -112,18 +112,18 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 	metadata := metadataCells(ans.Metadata) // by ticket; NoTicket has the order's own
 	created := timeText(createdAtMillis(ans))
 	confirmed := timeText(ans.ConfirmedAtMillis)
-	writeTicket := func(p *seatmap.Place, fees int64, state, cancelledAt string) {
+	writeTicket := func(p *seatmap.Place, fees int64, state, cancelledAt string, isResold bool) {
 		name := order + "-" + strconv.FormatUint(uint64(p.Ticket), 10)
 		f.write(f.event, order, name, state, escapeFormula(ans.Buyer), escapeFormula(ans.Reference),
 			kindWords[p.Kind], escapeFormula(p.Label), escapeFormula(p.Category), strconv.FormatInt(p.Price, 10),
 			ans.Currency, created, confirmed, cancelledAt, escapeFormula(p.Type), strconv.FormatInt(fees, 10),
-			metadata[seatmap.NoTicket], metadata[p.Ticket])
+			metadata[seatmap.NoTicket], metadata[p.Ticket], timeText(p.OfferedAtMillis), strconv.FormatBool(isResold))
 	}
 
 	perOrder := orderFees(ans)
 	for i := range ans.Places {
-		const notCancelled = ""
-		writeTicket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", notCancelled)
+		const notCancelled, notResold = "", false
+		writeTicket(&ans.Places[i], ticketFees(ans, &ans.Places[i])+perOrder, "confirmed", notCancelled, notResold)
 		perOrder = 0 // only the first ticket carries it
 	}
 
@@ -132,7 +132,7 @@ func orderRows(f *csvFile, ans *seatmap.Answer) {
 			continue
 		}
 		state := wordOf(removalWords, int(c.Why))
-		writeTicket(&c.Place, ticketFees(ans, &c.Place), state, timeText(c.AtMillis))
+		writeTicket(&c.Place, ticketFees(ans, &c.Place), state, timeText(c.AtMillis), c.Why == seatmap.RemovedResold)
 	}
 }
 

@@ -409,6 +409,33 @@ func TestListsFindOrdersWithOffers(t *testing.T) {
 	}
 }
 
+func TestTheCSVMarksOfferedAndResoldTickets(t *testing.T) {
+	h := newHarness(t, 1)
+	h.opening("opening", withOffers)
+	sold := h.sell("ann", "", seats("A-1-1", "A-1-2", "A-1-3", "A-1-4"))
+	offered := h.offer(sold, sold.Places[1].Ticket, sold.Places[2].Ticket, sold.Places[3].Ticket)
+	h.sell("ben", "", seats("A-1-3"))
+	h.ok(second(h.CancelTickets(h.ctx(), "opening", sold.Order, []string{sold.Places[3].Ticket})))
+
+	var file strings.Builder
+	h.ok(h.OrdersCSV(h.ctx(), "opening", client.ListQuery{Buyer: "ann"}, &file))
+	rows, err := csv.NewReader(strings.NewReader(file.String())).ReadAll()
+	h.ok(err)
+
+	const state, place, columnsOfRelease1 = 3, 7, 18
+	got := map[string][]string{}
+	for _, row := range rows {
+		got[row[place]] = append([]string{row[state]}, row[columnsOfRelease1:]...)
+	}
+	wantEqual(t, "the marks", got, map[string][]string{
+		"place": {"state", "offered_at", "resold"},
+		"A-1-1": {"confirmed", "", "false"},
+		"A-1-2": {"confirmed", timeText(offered.Places[1].OfferedAt.UnixMilli()), "false"},
+		"A-1-3": {"cancelled", "", "true"},
+		"A-1-4": {"cancelled", "", "false"},
+	})
+}
+
 func TestASoldOutRoomCallsItsVisitorAfterAnOffer(t *testing.T) {
 	h := newHarness(t, 1)
 	h.ok(second(h.PutChart(h.ctx(), "box", client.Drawing(`{"categories":[{"key":"1"}],

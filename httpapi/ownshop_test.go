@@ -149,7 +149,7 @@ func ownMetadata(d developer) {
 	d.send("GET "+e+"/orders?metadata=cart:4711", "", "", 200, `"ticket_metadata":{"`+id+`-1":{"guest":`)
 	d.send("GET "+e+"/orders?metadata=cart:47", "", "", 200, `"orders":[]`)
 	d.want(d.raw(http.MethodGet, e+"/orders", "", "Accept: text/csv", "Authorization: Bearer "+d.bearer), 200,
-		",metadata,ticket_metadata\r\n", `""via"":""web""}","{""guest"":""Anna Muster"",""table"":""Tisch 4""}"`)
+		",metadata,ticket_metadata,", `""via"":""web""}","{""guest"":""Anna Muster"",""table"":""Tisch 4""}"`)
 	d.send("GET "+e+"/changes", "", "", 200, "hold.metadata_changed", "order.metadata_changed", `"crm":"c-7"`, "Anna")
 	d.with(access.Key{Name: "board", Roles: []string{"reader"}}).send("GET "+e+"/changes", "", "", 200, "!4711",
 		"!Anna")
