@@ -8,7 +8,7 @@
 //	tickets.go      read the season's tickets, and link each to the ticket that it replaces
 //	orders.go       read a match's orders for the changed tickets, or all of them
 //	plan.go         decide what to cancel and to sell; this step asks no node
-//	places.go       read which places are free
+//	places.go       read which places are free, and which of them only through an offer
 //	send.go         send the cancellations, and then the sales
 //
 // # Invariants

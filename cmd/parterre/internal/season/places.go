@@ -1,6 +1,7 @@
 package season
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -43,6 +44,42 @@ func (r *run) freePlaces(ctx context.Context, match string) (map[string]int64, e
 		free[area.Area] = area.Free
 	}
 	return free, nil
+}
+
+// sparePlaces returns an entry for each seat, table and area of a match that has an offered ticket. Such a place looks
+// free, but its sale ends that ticket. The entry says how many places can surely be sold there without that.
+func (r *run) sparePlaces(ctx context.Context, match string) (map[string]int64, error) {
+	// A sale empties one allotment's part of an area, with its offers, before it turns to the next allotment.
+	firstFree := map[string]int64{}
+	for _, allotment := range r.Allotments {
+		places, err := r.api.Availability(ctx, match, client.Strong(), client.TakingFrom(allotment))
+		if err != nil {
+			return nil, err
+		}
+		if places.Offered == 0 {
+			return nil, nil
+		}
+		for _, area := range places.Areas {
+			firstFree[area.Area] = cmp.Or(firstFree[area.Area], area.Free)
+		}
+	}
+
+	// No answer tells in which allotment an offer is, so all of an area's offers count.
+	spare := map[string]int64{}
+	for order, err := range r.api.AllOrders(ctx, match, client.ListQuery{Offered: true, Limit: ordersPerPage}) {
+		if err != nil {
+			return nil, err
+		}
+		for i := range order.Places {
+			if place := &order.Places[i]; !place.OfferedAt.IsZero() {
+				spare[label(place)]--
+			}
+		}
+	}
+	for place := range spare {
+		spare[place] = max(0, spare[place]+firstFree[place])
+	}
+	return spare, nil
 }
 
 // readSeating returns a chart in the form that numbers its seats as a seat map does.

@@ -26,6 +26,7 @@ type sender struct {
 	*plan
 	match *client.Event
 	free  map[string]int64
+	spare map[string]int64 // as from sparePlaces
 }
 
 // send carries out a plan, or prints it in a dry run. lastOrder is an order that the plan's list of orders has reached.
@@ -33,6 +34,9 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 	if len(s.sales) > 0 {
 		var err error
 		if s.free, err = s.freePlaces(ctx, s.match.Event); err != nil {
+			return err
+		}
+		if s.spare, err = s.sparePlaces(ctx, s.match.Event); err != nil {
 			return err
 		}
 
@@ -117,16 +121,44 @@ func (s *sender) isCancelledByAnotherRun(ctx context.Context, read *client.Order
 	return len(now.Places) == 0 && now.Version == read.Version+1 && !slices.ContainsFunc(now.Removed, wentToBuyer)
 }
 
-// release counts the place of a cancelled order as free. An offered place was counted before.
+// release counts the place of a cancelled order as free and spare. An offered place was counted as free before.
 func (s *sender) release(o *client.Order) {
+	place := label(&o.Places[0])
 	if s.free != nil && !isOffered(o) {
-		s.free[label(&o.Places[0])]++
+		s.free[place]++
 	}
+	s.addSpare(place, 1)
+}
+
+// addSpare changes the number of spare places, if a place has offers.
+func (s *sender) addSpare(place string, count int64) {
+	if _, hasOffer := s.spare[place]; hasOffer {
+		s.spare[place] += count
+	}
+}
+
+// inheritsStandingPlace reports whether a sale takes the standing place that the cancellation of its predecessor's
+// order has freed, in this run or an earlier one. Such a sale adds no ticket to the area, so it needs no spare place.
+func (s *sender) inheritsStandingPlace(t task) bool {
+	source := s.source(t.ticket)
+	return t.Area != "" && source != nil && source.Area == t.Area
+}
+
+// couldResell reports whether a sale could end an offered ticket.
+func (s *sender) couldResell(t task) bool {
+	spare, hasOffer := s.spare[label(&t.Place)]
+	return hasOffer && spare < 1 && !s.inheritsStandingPlace(t)
 }
 
 // possibleSales returns the planned sales that can succeed, and reports the others. A refused sale would be remembered
 // for a day, so runs that tried each minute would use up key after key.
 func (s *sender) possibleSales() (possible []task) {
+	for _, t := range s.sales {
+		if s.inheritsStandingPlace(t) {
+			s.addSpare(t.Area, -1) // first, so that no new member gets this place
+		}
+	}
+
 	for _, t := range s.sales {
 		hasType := func(known client.TicketType) bool { return known.Key == t.Type }
 		switch {
@@ -136,7 +168,13 @@ func (s *sender) possibleSales() (possible []task) {
 			s.report(t, "the match lacks the ticket type %q", t.Type)
 		case s.free[label(&t.Place)] < 1:
 			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
+		case s.couldResell(t):
+			s.report(t, "its sale could resell an offered ticket, whose seller would be due a refund or credit. "+
+				"If you want that, sell its place yourself, with its id as the reference")
 		default:
+			if !s.inheritsStandingPlace(t) {
+				s.addSpare(label(&t.Place), -1)
+			}
 			s.free[label(&t.Place)]--
 			possible = append(possible, t)
 		}
