@@ -9,7 +9,8 @@ import (
 	"github.com/parterre/parterre/httpapi/client"
 )
 
-// checkPlaces fails a new order whose places are not free. Otherwise its standing places count as taken.
+// checkPlaces fails a new order whose places are not free, or belong to offered tickets. Otherwise its standing places
+// count as taken.
 func (p *portion) checkPlaces(ctx context.Context, it *item) error {
 	standing := map[string]int64{}
 	for _, place := range it.Order.Places {
@@ -22,11 +23,14 @@ func (p *portion) checkPlaces(ctx context.Context, it *item) error {
 			if s.area != "" {
 				standing[area]++
 			}
+			spare, hasOffer := p.spare[event][s.label()]
 			switch row := place.Rows[evening]; {
 			case s.area == "" && free[s] == 0:
 				p.fail(it, row, i18n.NewText("Seat %s is sold, reserved or in a cart here (%s).", s.label(), when))
 			case p.Standing[area]+standing[area] > free[s]:
 				p.fail(it, row, i18n.NewText("The area %s has too few free places (%s).", s.label(), when))
+			case hasOffer && (s.area == "" || p.Standing[area]+standing[area] > spare):
+				p.fail(it, row, offeredError(s, when))
 			}
 		}
 	}
@@ -38,8 +42,18 @@ func (p *portion) checkPlaces(ctx context.Context, it *item) error {
 	return nil
 }
 
+// offeredError returns why an order cannot have a place for which a ticket is on offer.
+func offeredError(s spot, when string) error {
+	if s.area != "" {
+		return i18n.NewText("The area %s has tickets that are offered for resale (%s), and this order could take one of "+
+			"their places. Have these offers withdrawn first.", s.label(), when)
+	}
+	return i18n.NewText("Seat %s is sold here, and its ticket is offered for resale (%s). It still belongs to its seller.",
+		s.label(), when)
+}
+
 // freeAt returns how many places of each seat, area and table are free at an event, in any allotment. A cancelled or
-// deleted event has none.
+// deleted event has none. The places of offered tickets are among them, so it also reads the event's entry in p.spare.
 func (p *portion) freeAt(ctx context.Context, event string) (map[spot]int64, error) {
 	const allotmentsAtOnce = 16
 	if free := p.free[event]; free != nil {
@@ -71,6 +85,9 @@ func (p *portion) freeAt(ctx context.Context, event string) (map[spot]int64, err
 			return nil, err
 		}
 		addVacancies(free, vacancies)
+	}
+	if p.spare[event], err = p.Sale.SparePlaces(ctx, event); err != nil {
+		return nil, err
 	}
 	p.free[event] = free
 	return free, nil

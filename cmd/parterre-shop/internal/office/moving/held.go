@@ -80,9 +80,10 @@ func countReserved(counts map[string]int, purchase *sale.Purchase) {
 }
 
 // takeHeld returns how many of some places an earlier import has brought for an order. Each place counts once.
-func (it *item) takeHeld(m *mention, event string, free map[spot]int64) int {
+// hasOwner says that the place is not free, or only through an offer.
+func (it *item) takeHeld(m *mention, event string, hasOwner bool) int {
 	if it.Order.Held == nil {
-		return m.Count * store.Bit(it.State == Here && free[m.spot()] == 0)
+		return m.Count * store.Bit(it.State == Here && hasOwner)
 	}
 
 	return take(it.Order.Held, areaAt(event, m.spot().label()), m.Count)

@@ -354,6 +354,13 @@ func (p *portion) noteRefusal(it *item, err error) error {
 	if !isRefused {
 		return err
 	}
+	for _, place := range it.Order.Places {
+		if evening := slices.Index(place.Events, refusal.Event); evening >= 0 && spotOf(place).label() == refusal.Place {
+			p.fail(it, place.Rows[evening], offeredError(spotOf(place), p.Performances[refusal.Event].When))
+			return nil
+		}
+	}
+
 	row := it.Row
 	for _, place := range slices.Backward(it.Order.Places) {
 		if evening := slices.Index(place.Events, refusal.Event); evening >= 0 {

@@ -162,7 +162,8 @@ func (p *portion) countOrder(ctx context.Context, t *seatTally, it *item) error 
 			return 0, err
 		}
 
-		imported = it.takeHeld(m, event, free)
+		_, hasOffer := p.spare[event][m.spot().label()]
+		imported = it.takeHeld(m, event, free[m.spot()] == 0 || hasOffer)
 		t.Imported += imported
 		onSale := take(it.Order.OnlyReserved, areaAt(event, m.spot().label()), m.Count-imported)
 		onSale += p.countRest(t, it, m, event, m.Count-imported-onSale, free)

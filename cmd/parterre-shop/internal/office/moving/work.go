@@ -34,9 +34,10 @@ type portion struct {
 	*Mover
 	*Draft
 	barcodes barcodes.Table
-	free     map[string]map[spot]int64 // the free places of the events that were read
-	listed   *listing                  // nil = it was not read yet
-	linking  sync.Mutex                // see importOrder
+	free     map[string]map[spot]int64   // the free places of the events that were read
+	spare    map[string]map[string]int64 // for the same events, as from [sale.Sale.SparePlaces]
+	listed   *listing                    // nil = it was not read yet
+	linking  sync.Mutex                  // see importOrder
 }
 
 // Work goes on with a draft's phase. It does at least one step, and begins none after a time.
@@ -45,7 +46,10 @@ func (m *Mover) Work(ctx context.Context, d *Draft, limit time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, limit+overtime)
 	defer cancel()
 	err := m.change(ctx, d, func() error {
-		p := &portion{Mover: m, Draft: d, barcodes: barcodes.Table{Store: m.Sale.Store}, free: map[string]map[spot]int64{}}
+		p := &portion{
+			Mover: m, Draft: d, barcodes: barcodes.Table{Store: m.Sale.Store},
+			free: map[string]map[spot]int64{}, spare: map[string]map[string]int64{},
+		}
 		for d.IsWorking() && !d.IsStopped {
 			err := p.step(ctx)
 			if errors.Is(err, sale.ErrBusy) {

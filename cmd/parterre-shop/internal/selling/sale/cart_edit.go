@@ -25,12 +25,16 @@ type CartEdit struct {
 }
 
 // EditCart removes places from a cart, or gives its seats other ticket types. A change that the core refuses leaves the
-// cart as it was. The line of a subscription (a season) can only lose one place with each call.
+// cart as it was. The line of a subscription (a season) can only lose one place with each call. It keeps the
+// place of an offered ticket, and the error is then ErrDropOffered.
 func (s *Sale) EditCart(ctx context.Context, id string, edit CartEdit) error {
 	// The key is stored with the edit, so that a repeated step removes no second place.
 	edit.Key = rand.Text()
 	write := (&Purchase{ID: id}).set(`edit = $2, refused = ''`, asJSON{&edit}) // set needs only the purchase's ID
-	return s.advance(ctx, id, Cart, Edit, write)
+	if err := s.advance(ctx, id, Cart, Edit, write); err != nil {
+		return err
+	}
+	return s.explainRemoval(ctx, id, &edit)
 }
 
 // edit changes the hold. The step Hold then reads what it has become.

@@ -26,6 +26,7 @@ type Refusal struct {
 	Event   string `json:"event"`
 	Reason  string `json:"reason"`
 	IsExtra bool   `json:"extra,omitempty"`
+	Place   string `json:"place,omitempty"` // the place of an offered ticket, if that is the cause
 	// Season is the line's request for a season, or nil.
 	Season *SeasonRequest `json:"season,omitempty"`
 }

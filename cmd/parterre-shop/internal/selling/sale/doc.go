@@ -80,6 +80,6 @@
 //   - sale: the type [Sale], and the services that it needs
 //   - settle: the step that makes tickets and money agree, with its bill, its ledger and the cases for staff
 //   - subscription: the same places at each event of a season, their exchange, and the subscribers' regular seats
-//   - ticket: the tickets that a purchase owns, their identity, and the answers to their questions
+//   - ticket: the tickets that a purchase owns, their identity, their offers, and the answers to their questions
 //   - till: carts and checkouts by staff, cash drawers, and the rounding of cash
 package sale

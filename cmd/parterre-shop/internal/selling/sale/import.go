@@ -53,12 +53,14 @@ const (
 	ReasonBelowFee = "below_fee"        // a price does not cover the event's fees per ticket
 	ReasonTooOften = "too_many_imports" // the order was taken back [MaxImports] times
 	ReasonHolderID = "holder_taken"     // another order has the number of an order to which it has passed tickets on
+	ReasonOffered  = "offered"          // its sale could resell a ticket that is on offer
 )
 
 // ImportRefusal says why one order cannot be imported. Nothing of it is sold or held.
 type ImportRefusal struct {
 	Event  string // "" = the reason concerns the whole order
 	Reason string
+	Place  string // the seat, table or area, for ReasonOffered
 }
 
 func (r *ImportRefusal) Error() string {
@@ -195,6 +197,7 @@ func (s *Sale) beginImport(ctx context.Context, id string, o *OldOrder) (*Purcha
 		refusal := &ImportRefusal{Reason: cmp.Or(p.Reason, client.CodeHoldExpired)}
 		if len(p.Refused) > 0 {
 			refusal.Event = p.Refused[0].Event
+			refusal.Place = p.Refused[0].Place
 		}
 		return nil, refusal
 	}

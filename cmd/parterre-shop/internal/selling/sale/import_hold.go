@@ -24,7 +24,7 @@ func (s *Sale) moveIn(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	next, err := s.fillOldCart(ctx, p)
 	if refusal, isRefused := errors.AsType[*ImportRefusal](err); isRefused {
 		// The lines are written, too, so that the step Undo finds the holds that were made before the refusal.
-		p.Refused = []Refusal{{Event: refusal.Event, Reason: refusal.Reason}}
+		p.Refused = []Refusal{{Event: refusal.Event, Reason: refusal.Reason, Place: refusal.Place}}
 		next = p.cannotHold(refusal.Reason)
 		next.Write = store.InOrder(next.Write, p.writeLines)
 		return next, nil
@@ -112,7 +112,7 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 		}
 		p.Currency = cmp.Or(p.Currency, e.Currency)
 		if e.Currency != p.Currency {
-			return nil, &ImportRefusal{event, ReasonCurrency}
+			return nil, &ImportRefusal{Event: event, Reason: ReasonCurrency}
 		}
 
 		request := client.HoldRequest{Buyer: l.BuyerIn(p), Override: true}
@@ -124,10 +124,13 @@ func (s *Sale) holdOldLine(ctx context.Context, p *Purchase, l *Line) (held []cl
 			return nil, asRefusal(event, err)
 		}
 		if !isHeld(h, request.Buyer) { // a repeated idempotency key may return a hold that has expired since
-			return nil, &ImportRefusal{event, client.CodeHoldExpired}
+			return nil, &ImportRefusal{Event: event, Reason: client.CodeHoldExpired}
 		}
 
 		l.addHold(h)
+		if err := s.refuseOffered(ctx, h); err != nil {
+			return nil, err
+		}
 		l.Evenings = l.oldEvenings(e)
 		held = append(held, *h)
 	}

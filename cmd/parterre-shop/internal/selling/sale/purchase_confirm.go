@@ -30,6 +30,16 @@ func (s *Sale) confirm(ctx context.Context, p *Purchase) (jobs.Next, error) {
 		return p.undo(refusal), nil
 	}
 
+	for _, l := range p.Lines {
+		resale, err := s.findUnpaidResale(ctx, p, l)
+		if err != nil {
+			return jobs.Next{}, err
+		}
+		if resale != nil {
+			return p.undoWith(*resale), nil
+		}
+	}
+
 	lines := slices.Clone(p.Lines)
 	slices.SortStableFunc(lines, func(a, b *Line) int { return cmp.Compare(a.Until, b.Until) })
 
@@ -130,8 +140,10 @@ func (p *Purchase) undoRefusedLine(l *Line, code string) jobs.Next {
 }
 
 // undoFor returns the step that gives all places back because of one line.
-func (p *Purchase) undoFor(l *Line, why string) jobs.Next {
-	return jobs.Next{Step: Undo, Write: p.set(`reason = $2, refused = $3`, why, asJSON{[]Refusal{l.refusal(why)}})}
+func (p *Purchase) undoFor(l *Line, why string) jobs.Next { return p.undoWith(l.refusal(why)) }
+
+func (p *Purchase) undoWith(r Refusal) jobs.Next {
+	return jobs.Next{Step: Undo, Write: p.set(`reason = $2, refused = $3`, r.Reason, asJSON{[]Refusal{r}})}
 }
 
 // undo returns the step that gives the places back, with a reason.

@@ -101,8 +101,20 @@ func (s *Sale) ReservedFee(ctx context.Context, id string) (fee int64, _ error) 
 }
 
 // ReleaseSome gives places of a reservation back. The others keep their seats and prices. seen is as for SplitOff.
+// If the place of an offered ticket cannot leave a subscription, all places stay, and the error is ErrDropOffered.
 func (s *Sale) ReleaseSome(ctx context.Context, id, seen string, ticks []CartPlace) error {
-	return s.beginSplit(ctx, id, seen, &splitRequest{Ticks: ticks})
+	if err := s.beginSplit(ctx, id, seen, &splitRequest{Ticks: ticks}); err != nil {
+		return err
+	}
+
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	if p.Step != Cart || p.Version() != seen {
+		return nil
+	}
+	return s.checkRelease(ctx, p, ticks) // says why nothing has changed
 }
 
 // beginSplit stores a request, moves the reservation from the step Cart to Split, and then has the queue run its steps.

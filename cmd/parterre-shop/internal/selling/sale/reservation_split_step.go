@@ -3,6 +3,7 @@ package sale
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"slices"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/jobs"
@@ -23,6 +24,16 @@ func (s *Sale) split(ctx context.Context, p *Purchase) (jobs.Next, error) {
 	err := s.Store.QueryRowContext(ctx, `select edit from purchases where purchase = $1`, p.ID).Scan(asJSON{&request})
 	if err != nil {
 		return jobs.Next{}, err
+	}
+
+	if request.isRelease() {
+		err := s.checkRelease(ctx, p, request.Ticks)
+		if errors.Is(err, ErrDropOffered) {
+			return jobs.Next{Step: Hold, Write: p.set(`edit = ''`)}, nil
+		}
+		if err != nil {
+			return jobs.Next{}, err
+		}
 	}
 
 	// The new reservation stays without lines if the places are released. It has no fee per order, since the core

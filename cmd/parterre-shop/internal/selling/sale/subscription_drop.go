@@ -1,8 +1,10 @@
 package sale
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
+	"errors"
 	"slices"
 
 	"github.com/parterre/parterre/httpapi/client"
@@ -12,18 +14,68 @@ import (
 // released. But the core cannot change the hold of a group of events, and between a release and a new hold another buyer
 // could take the other places. So there the removed place is only noted as dropped, and stays held. It is sold with the
 // others, and cancelled before any money is taken. The table dropped_tickets keeps it out of the reports.
+//
+// That sale would resell an offered ticket. So a place that has one cannot be removed.
 
-// dropFromSeason removes the place that an edit names. It does nothing if that is the line's last place.
-func (s *Sale) dropFromSeason(ctx context.Context, l *Line, edit *CartEdit) error {
+// removes reports whether an edit takes a place out of a subscription.
+func (edit *CartEdit) removes(o client.Place) bool {
 	r := &edit.Remove
-	at := slices.IndexFunc(l.Places, func(o client.Place) bool {
-		return slices.Contains(r.Seats, o.Seat) || slices.Contains(r.Tables, client.Table{Table: o.Table}) ||
-			slices.Contains(r.Areas, client.AreaQuantity{Area: o.Area, Quantity: 1, Type: o.Type})
-	})
+	return slices.Contains(r.Seats, o.Seat) || slices.Contains(r.Tables, client.Table{Table: o.Table}) ||
+		slices.Contains(r.Areas, client.AreaQuantity{Area: o.Area, Quantity: 1, Type: o.Type})
+}
+
+// explainRemoval returns ErrDropOffered if a subscription still has the place that an edit has named, because of an
+// offered ticket.
+func (s *Sale) explainRemoval(ctx context.Context, id string, edit *CartEdit) error {
+	p, err := s.Find(ctx, id)
+	if err != nil {
+		return err
+	}
+	if p.Step != Cart {
+		return nil
+	}
+
+	l := p.Line(cmp.Or(edit.Line, p.Lines[0].ID))
+	if l == nil || !l.IsSeason() {
+		return nil
+	}
+	at := slices.IndexFunc(l.Places, edit.removes)
+	if at < 0 {
+		return nil
+	}
+	return s.checkDroppable(ctx, l, l.Places[at:at+1])
+}
+
+// checkRelease returns ErrDropOffered if staff release the place of an offered ticket from a group's hold that stays.
+func (s *Sale) checkRelease(ctx context.Context, p *Purchase, ticks []CartPlace) error {
+	for _, l := range p.Lines {
+		ticked, others := l.divideByTicks(ticks)
+		if l.Season.Hold == "" || len(others) == 0 {
+			continue
+		}
+		if err := s.checkDroppable(ctx, l, ticked); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dropFromSeason removes the place that an edit names. It does nothing if that is the line's last place, or has an
+// offered ticket.
+func (s *Sale) dropFromSeason(ctx context.Context, l *Line, edit *CartEdit) error {
+	at := slices.IndexFunc(l.Places, edit.removes)
 	if at < 0 || l.Count() == 1 {
 		return nil
 	}
 	one := singles(l.Places[at : at+1])[0] // the entry may stand for several standing places
+
+	err := s.checkDroppable(ctx, l, []client.Place{one})
+	if errors.Is(err, ErrDropOffered) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
 
 	// If only some dates release the place, it counts as dropped at the others. That takes a place with a label of its
 	// own: of an area, a second place would go.

@@ -275,6 +275,10 @@ func (v *visit) dropReserved(tick sale.CartPlace) error {
 	if errors.Is(err, sale.ErrAllTicked) {
 		return frame.Invalid("This is the last seat of the reservation. Press Release to end it.")
 	}
+	if errors.Is(err, sale.ErrDropOffered) {
+		return frame.Invalid("A ticket for this place is offered for resale, so the place cannot leave the subscription by " +
+			"itself. Press Release, and reserve the other seats again.")
+	}
 	return err
 }
 

@@ -117,7 +117,11 @@ func drop(v *site.Visit, p *sale.Purchase) error {
 	default:
 		edit.Remove.Areas = []client.AreaQuantity{{Area: at.Area, Quantity: 1, Type: at.Type}}
 	}
-	if err := v.Sale.EditCart(v.R.Context(), p.ID, edit); err != nil {
+	err := v.Sale.EditCart(v.R.Context(), p.ID, edit)
+	if errors.Is(err, sale.ErrDropOffered) {
+		return v.GoTo(v.Tickets.PathOf(p) + "?note=not_alone")
+	}
+	if err != nil {
 		return err
 	}
 	now, err := site.ReadPurchase(v)

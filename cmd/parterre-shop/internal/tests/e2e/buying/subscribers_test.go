@@ -144,6 +144,20 @@ func TestARegularSeatFollowsAChangeOfTheHall(t *testing.T) {
 	h.Olga.Reads("2 seats kept")
 }
 
+func TestAnOfferedSeatStaysInASubscriptionsCart(t *testing.T) {
+	h := openSeasons(t)
+	_, err := h.Core.PatchEvent(t.Context(), "c", client.Settings{Offers: new(true)})
+	e2e.Succeeds(t, err)
+	sold, err := h.Core.Sell(t.Context(), "c", client.SaleRequest{Selection: e2e.SeatsNamed("A-9-2").Selection})
+	e2e.Succeeds(t, err)
+	_, err = h.Core.Offer(t.Context(), "c", sold.Order, client.OfferRequest{})
+	e2e.Succeeds(t, err)
+
+	b := choose(t, h.page, "A-9-1", "A-9-2")
+	b.Take(b.HTTP.PostForm(b.At.String()+"/drop?place=A-9-2&had=0&line=0", nil))
+	b.Sees("This place cannot be removed by itself")
+}
+
 func TestASeatThatLeavesASubscriptionsCartIsNoReturn(t *testing.T) {
 	h := openSeasons(t)
 	h.PutShows(t, "tour:one", "tour:two")
