@@ -44,3 +44,25 @@ func TestACancellationKeepsItsAmountAfterItsKeyIsForgotten(t *testing.T) {
 		check("after a move")
 	}
 }
+
+func TestALateRepeatOfACancellationMayNameItsVersion(t *testing.T) {
+	o := newLargeOrder(t, feature.KeptCancellations, "1")
+	cancel := func(key byte) (ans Answer) {
+		o.m.Do(o.now, &Request{
+			Op: OpCancel, ID: o.id, Key: Key{0xca, 0xfe, key}, CallerKey: true, BoxOffice: &BoxOfficeRequest{IfVersion: 1},
+		}, &ans)
+		return ans
+	}
+	first := cancel(1)
+	if first.Code != CodeOK || first.Due >= 0 {
+		t.Fatalf("at first: %v, and %d is due", first.Code, first.Due)
+	}
+
+	o.now += KeyLifeMillis
+	if ans := cancel(1); ans.Code != CodeOK || ans.Due != first.Due {
+		t.Errorf("a day later: %v, and %d is due, want %d", ans.Code, ans.Due, first.Due)
+	}
+	if ans := cancel(2); ans.Code != CodeVersionChanged {
+		t.Errorf("another key gets %v", ans.Code)
+	}
+}
