@@ -33,8 +33,8 @@ func (p *problem) paymentWord(mayBePayment bool) string {
 
 // keepIfHoldIsElsewhere withdraws the refund after a confirmation whose hold may belong to another route. An event or
 // group knows its own holds for a day. So a younger hold that it does not know was made for another event, group or
-// account, where the payment may have bought it or may still buy it. The log cannot look there: that route may be in
-// another partition. The refusal stays final on this route.
+// account, unless a restore has lost it. There the payment may have bought it, or may still buy it. The log cannot look
+// there: that route may be in another partition. The refusal stays final on this route.
 func (a *api) keepIfHoldIsElsewhere(p *problem, c *command.Command) {
 	if p == nil || !p.mustRefund || p.code != codeUnknownHold {
 		return
@@ -49,7 +49,8 @@ func (a *api) keepIfHoldIsElsewhere(p *problem, c *command.Command) {
 		p.mustRefund = false
 		p.detail = cmp.Or(p.detail, "There is no such hold here.") + " The hold is less than a day old, so the payment " +
 			"may have an order in another event, group or account. Keep the money, and send the payment to where the " +
-			"hold was made."
+			"hold was made. If that is here, the hold is lost, as after a restore. Then refund the payment unless it " +
+			"has an order."
 	}
 }
 

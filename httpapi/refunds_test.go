@@ -286,6 +286,7 @@ func TestARetryOnAnotherRouteIsNotRefunded(t *testing.T) {
 	// A payment that goes astray first is not refunded either, since it can still buy.
 	hold = s.held("tour:a")
 	wantPayment("keep", inEvent("other", "astray", hold))
+	s.keyIsUsed(inEvent("other", "astray", "none"), client.CodeUnknownHold) // giving it up there asks for no refund
 	s.ok(s.confirm("astray", hold))
 
 	// An event forgets its own holds after a day, and a very late payment needs no person.
