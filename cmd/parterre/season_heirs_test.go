@@ -1,10 +1,12 @@
 package main
 
-// This file tests which new season tickets get an order from `parterre season sync`.
+// This file tests which new season tickets get an order from `parterre season sync`, and that no fan comes between.
 
 import (
 	"fmt"
+	"net/http"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
@@ -128,6 +130,66 @@ var heirStories = map[string]func(c *club){
 		c.cancel(friends)
 		c.sync(1, 0)
 	},
+	"no fan gets a place between its cancellation and its sale": func(c *club) {
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		bob := c.sell("season", "bob", terrace(1))
+		c.sync(2, 0)
+		c.sell("m1", "crowd", terrace(99))
+		c.pass(ann, "ann")
+		c.pass(bob, "cy")
+		c.through(func(_ *http.Request, pass func()) {
+			pass()
+			for _, place := range []client.Selection{seatsNamed("A-1-1"), terrace(1)} {
+				sale := client.SaleRequest{Buyer: "fan", Selection: place, Allotments: []string{"season"}, Override: true}
+				if _, err := c.api.Sell(c.Context(), c.event("m1"), sale); err == nil {
+					c.Errorf("a fan has got %+v", place)
+				}
+			}
+		}).syncWith(cli.ExitOK, "Orders: 2 sold, 2 cancelled.")
+		c.sync(0, 0)
+	},
+	"a sale behind a refused cancellation resells nothing": func(c *club) {
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		anns := c.orderFor("m1", ann)
+		c.pass(ann, "ann")
+		c.beforeFirstBatch(func() { c.offer(anns) }).syncWith(cli.ExitFailure, "may have withdrawn the offer")
+		if o := c.orderFor("m1", ann); len(o.Places) != 1 {
+			c.Fatalf("the order is %+v", o)
+		}
+		c.sync(1, 1)
+	},
+	"a sale that succeeds behind a refused cancellation is listed": func(c *club) {
+		ann := c.sell("season", "ann", terrace(1))
+		c.sync(1, 0)
+		crowd := c.sell("m1", "crowd", terrace(99))
+		c.ok(c.api.CheckIn(c.Context(), c.event("m1"), c.orderFor("m1", ann).Places[0].Ticket, client.Scan{}))
+		c.pass(ann, "bob")
+		c.syncWith(cli.ExitFailure, "Orders: 0 sold, 0 cancelled.")
+		c.syncWith(cli.ExitFailure, client.CodeAlreadyInside)
+
+		cy := c.sell("season", "cy", terrace(1))
+		c.ok(c.api.CancelTickets(c.Context(), c.event("m1"), crowd.Order, []string{crowd.Places[0].Ticket}))
+		c.syncWith(cli.ExitFailure, "Orders: 1 sold, 0 cancelled.")
+		c.ok(c.api.CheckIn(c.Context(), c.event("m1"), c.orderFor("m1", cy).Places[0].Ticket, client.Scan{}))
+		c.pass(cy, "dan")
+		c.beforeFirstBatch(func() { c.cancel(crowd) }).syncWith(cli.ExitFailure, "although the order")
+	},
+	"a card that was replaced during an offer gets its seat after the withdrawal": func(c *club) {
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		anns := c.orderFor("m1", ann)
+		c.offer(anns)
+		card := c.pass(ann, "ann")
+		c.syncWith(cli.ExitOK, card.Places[0].Ticket+saysWithheld)
+		c.ok(c.api.Withdraw(c.Context(), c.event("m1"), anns.Order, client.OfferRequest{}))
+
+		c.syncUntilKilled(func() {})
+		if o := c.orderFor("m1", card); len(o.Places) != 1 {
+			c.Errorf("the order is %+v", o)
+		}
+		c.sync(0, 0)
+	},
 }
 
 func TestSeasonSyncFindsATicketsHeir(t *testing.T) {
@@ -203,4 +265,15 @@ func (c *club) sellByHand(card *client.Order) {
 		Buyer: card.Buyer, Reference: card.Places[0].Ticket, Allotments: []string{"season"}, Override: true,
 		Tickets: []client.SeatTicket{{Seat: card.Places[0].Seat, Price: new(int64)}},
 	}))
+}
+
+// beforeFirstBatch returns the club with a proxy that calls meanwhile after a run has made its plan.
+func (c *club) beforeFirstBatch(meanwhile func()) *club {
+	meanwhile = sync.OnceFunc(meanwhile)
+	return c.through(func(r *http.Request, pass func()) {
+		if isBatch(r) {
+			meanwhile()
+		}
+		pass()
+	})
 }

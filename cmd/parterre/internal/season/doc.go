@@ -8,8 +8,10 @@
 //	tickets.go      read the season's tickets, and link each to the ticket that it replaces
 //	orders.go       read a match's orders for the changed tickets, or all of them
 //	plan.go         decide what to cancel and to sell; this step asks no node
+//	swaps.go        decide for the tickets that no link leads to, by counting the swapped tickets
 //	places.go       read which places are free, and which of them only through an offer
-//	send.go         send the cancellations, and then the sales
+//	handover.go     send a sale directly behind the cancellation that frees its place
+//	send.go         send the other cancellations, and then the sales
 //
 // # Invariants
 //
@@ -17,7 +19,8 @@
 // It is sound because an order is never forgotten and never changes its reference. So a ticket that was in step can
 // need work again only after a change of its season order, or after a new order in the match. The nodes report both,
 // and refuse a checkpoint from another cluster, from before a restore, or from a deleted event. The exceptions are a
-// ticket with a problem and a ticket that waits for an offer: the checkpoint lists those as pending.
+// ticket with a problem, a ticket that waits for an offer, and a standing place that was added again while a friend has
+// its order: the checkpoint lists those as pending.
 //
 // Simultaneous runs of one account sell once, since a sale's idempotency key comes from the season ticket's id.
 package season

@@ -13,6 +13,7 @@ type task struct {
 	*ticket
 	family *family
 	order  *client.Order // the match's order to cancel; nil in a sale
+	heir   *task         // the sale that is sent directly behind the cancellation, or nil
 }
 
 // plan has what one match needs.

@@ -48,6 +48,10 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 		s.sales = slices.DeleteFunc(s.sales, func(t task) bool { return len(newer[t.Ticket]) > 0 })
 	}
 
+	// Handovers come first, since they rely on the free places that were read.
+	if err := s.inBatches(ctx, "cancellations with their sales", s.takeHandovers(), s.handOver); err != nil {
+		return err
+	}
 	if err := s.inBatches(ctx, "cancellations", s.cancellations, s.cancel); err != nil {
 		return err
 	}
@@ -81,11 +85,9 @@ func (s *sender) cancel(ctx context.Context, tasks []task) error {
 		return nil
 	}
 
-	// With the version, an order that was offered or resold since it was read is not mistaken for an unused one.
 	operations := make([]client.Operation, len(tasks))
 	for i, t := range tasks {
-		body := client.OrderCancel{Order: t.order.Order, IfVersion: t.order.Version}
-		operations[i] = client.Operation{Op: client.OpCancel, Event: s.match.Event, Body: body}
+		operations[i] = s.cancelOperation(t)
 	}
 	outcomes, err := s.api.Batch(ctx, operations)
 	if err != nil {
@@ -94,20 +96,34 @@ func (s *sender) cancel(ctx context.Context, tasks []task) error {
 
 	for i, t := range tasks {
 		refused := outcomes[i].Err()
-		switch {
-		case refused == nil:
-			s.result.Cancelled++
-			s.release(t.order)
-		case concernsAll(refused):
+		if concernsAll(refused) {
 			return refused
-		case client.CodeOf(refused) == client.CodeVersionChanged && s.isCancelledByAnotherRun(ctx, t.order):
-			s.release(t.order)
-		default:
-			s.report(t, "the cancellation of its order %s got %v", t.order.Order, refused)
-			s.blocked[t.family] = true
 		}
+		s.noteCancellation(ctx, t, refused)
 	}
 	return nil
+}
+
+func (s *sender) cancelOperation(t task) client.Operation {
+	// With the version, an order that was offered or resold since it was read is not mistaken for an unused one.
+	body := client.OrderCancel{Order: t.order.Order, IfVersion: t.order.Version}
+	return client.Operation{Op: client.OpCancel, Event: s.match.Event, Body: body}
+}
+
+// noteCancellation counts or lists the outcome of a cancellation, and reports whether the order is cancelled.
+func (s *sender) noteCancellation(ctx context.Context, t task, refused error) bool {
+	switch {
+	case refused == nil:
+		s.result.Cancelled++
+	case client.CodeOf(refused) == client.CodeVersionChanged && s.isCancelledByAnotherRun(ctx, t.order):
+	default:
+		s.report(t, "the cancellation of its order %s got %v", t.order.Order, refused)
+		s.blocked[t.family] = true
+		return false
+	}
+
+	s.release(t.order)
+	return true
 }
 
 // isCancelledByAnotherRun reports whether an order has had one change since it was read, which was a cancellation.
@@ -202,9 +218,7 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 	for attempt := 1; len(tasks) > 0; attempt++ {
 		operations := make([]client.Operation, len(tasks))
 		for i, t := range tasks {
-			operations[i] = client.Operation{
-				Op: client.OpSale, Event: s.match.Event, Key: saleKey(t.Ticket, attempt), Body: s.saleOf(t),
-			}
+			operations[i] = s.saleOperation(t, attempt)
 		}
 		outcomes, err := s.api.Batch(ctx, operations)
 		if err != nil {
@@ -230,6 +244,10 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 		tasks = again
 	}
 	return nil
+}
+
+func (s *sender) saleOperation(t task, attempt int) client.Operation {
+	return client.Operation{Op: client.OpSale, Event: s.match.Event, Key: saleKey(t.Ticket, attempt), Body: s.saleOf(t)}
 }
 
 func saleKey(ticket string, attempt int) string {
