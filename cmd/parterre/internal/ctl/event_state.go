@@ -54,18 +54,27 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 }
 
 // check returns the version of each event's settings, or an error if an event must not get the state.
+//
+// A strong read writes to the log, and can wake an idle event, which the change of its state then leaves awake. After a
+// restore, a node may lack the memory for that. A stale version does no harm, since the cluster refuses it.
 func (c *stateConfig) check(
-	ctx context.Context, api *client.Client, state string, events []string,
+	ctx context.Context, api *client.Client, state string, events []string, options ...client.Option,
 ) (map[string]uint32, error) {
 	versions := map[string]uint32{}
 	var cancelled []string
 	for _, event := range events {
-		e, err := api.Event(ctx, event, client.Strong())
+		e, err := api.Event(ctx, event, options...)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", event, err)
 		}
+		if c.mustKeep(e, state) { // the event may just have been revived
+			if e, err = api.Event(ctx, event, client.Strong()); err != nil {
+				return nil, fmt.Errorf("%s: %w", event, err)
+			}
+		}
+
 		versions[event] = e.Version
-		if e.State == stateCancelled && state != stateCancelled && !c.revive {
+		if c.mustKeep(e, state) {
 			cancelled = append(cancelled, event)
 		}
 	}
@@ -75,6 +84,11 @@ func (c *stateConfig) check(
 			"refunded: %s\nLeave them out, or add --revive if they take place after all", strings.Join(cancelled, " ")))
 	}
 	return versions, nil
+}
+
+// mustKeep reports whether the state would revive a cancelled event without --revive.
+func (c *stateConfig) mustKeep(e *client.Event, state string) bool {
+	return e.State == stateCancelled && state != stateCancelled && !c.revive
 }
 
 // setOne changes an event only at a version that was checked, since the event may be cancelled at any moment.
@@ -88,7 +102,7 @@ func (c *stateConfig) setOne(ctx context.Context, api *client.Client, state, eve
 			return err
 		}
 
-		versions, err := c.check(ctx, api, state, []string{event})
+		versions, err := c.check(ctx, api, state, []string{event}, client.Strong())
 		if err != nil {
 			return err
 		}

@@ -55,3 +55,48 @@ func TestAStateIsSetOnlyAtACheckedVersion(t *testing.T) {
 		})
 	}
 }
+
+func TestAStateIsSetWithoutAStrongReadUnlessTheNodeIsBehind(t *testing.T) {
+	for name, test := range map[string]struct {
+		stale       client.Event // the answer to an ordinary read
+		strongReads int          // each can wake an idle event
+	}{
+		"the node is up to date":       {client.Event{State: "paused", Version: 2}, 0},
+		"it lacks the last change":     {client.Event{State: "paused", Version: 1}, 1},
+		"it lacks the event's revival": {client.Event{State: "cancelled", Version: 1}, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			event := client.Event{State: "paused", Version: 2}
+			strongReads := 0
+			node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				var patch client.Settings
+				_ = json.NewDecoder(r.Body).Decode(&patch)
+				switch {
+				case r.URL.Query().Get("consistency") == "strong":
+					strongReads++
+					_ = json.NewEncoder(w).Encode(event)
+				case r.Method == http.MethodGet:
+					_ = json.NewEncoder(w).Encode(test.stale)
+				case patch.IfVersion != event.Version:
+					w.Header().Set("Content-Type", "application/problem+json")
+					w.WriteHeader(http.StatusConflict)
+					fmt.Fprintf(w, `{"status":409,"code":%q}`, client.CodeVersionChanged)
+				default:
+					event.State = patch.State
+					fmt.Fprint(w, "{}")
+				}
+			}))
+			api, err := client.New(client.Options{Endpoints: []string{node.URL}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer api.Close()
+
+			err = new(stateConfig).set(t.Context(), api, []string{"on_sale", "gala"}, io.Discard)
+			node.Close()
+			if err != nil || event.State != "on_sale" || strongReads != test.strongReads {
+				t.Errorf("the event is %s after %d strong reads, want %d: %v", event.State, strongReads, test.strongReads, err)
+			}
+		})
+	}
+}
