@@ -16,6 +16,7 @@ var harmless = map[string]string{
 	"admissions":       "event order_id ticket gate at left_at",
 	"analytics":        queue + "message service event sale",
 	"answers":          "purchase event ticket",
+	"bank_days":        "account day",
 	"bank_drafts":      "draft at",
 	"bank_layouts":     "layout at columns",
 	"bank_reports":     "report at",

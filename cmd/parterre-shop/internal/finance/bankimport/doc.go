@@ -17,5 +17,6 @@
 // What is booked does not depend on the order of files, unless payments compete for what is open: of two that each fit
 // and together exceed it, the one that was read first is booked and the other is listed, since a booking is never
 // undone. A credit is booked even if money has left with its reference, but package sale withholds the tickets until
-// staff have decided about that debit. Nor does it cancel an invoice that a listed credit names.
+// staff have decided about that debit. Nor does it cancel an invoice that a listed credit names, or whose days the
+// statements of its account have not covered. The table bank_days has those days.
 package bankimport

@@ -60,6 +60,9 @@ func (im Import) Read(ctx context.Context, file *bankfile.File, who string) (*Re
 	if err != nil {
 		return nil, err
 	}
+	if err := r.noteDays(file); err != nil {
+		return nil, err
+	}
 	r.report.follow(append(r.changed, checked...))
 	return r.report, im.keep(r.report)
 }

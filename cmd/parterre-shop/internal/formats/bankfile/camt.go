@@ -8,6 +8,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile/terms"
 )
@@ -35,6 +36,18 @@ type camtBalance struct {
 	Kind      string `xml:"Tp>CdOrPrtry>Cd"`
 	Amount    amount `xml:"Amt"`
 	Direction string `xml:"CdtDbtInd"`
+	Day       string `xml:"Dt>Dt"`
+	Time      string `xml:"Dt>DtTm"`
+}
+
+// day returns the day of a balance, or the zero time.
+func (b *camtBalance) day() time.Time {
+	return balanceDay(time.DateOnly, strings.TrimSpace(cmp.Or(b.Day, b.Time)))
+}
+
+// accountName returns the statement's account as a [Row] has it.
+func (c *camtStatement) accountName() string {
+	return accountOf(cmp.Or(c.account.IBAN, c.account.Other, c.account.Other1))
 }
 
 var formats = map[string]string{
@@ -112,6 +125,7 @@ func isTrue(text string) bool {
 // they explain, a filter has left out the debits: that makes no credit less certain.
 func (c *camtStatement) check(s *Statement) {
 	var openings, closings []int64
+	var opened, closed time.Time
 	for _, b := range c.balances {
 		amount, err := b.Amount.minor()
 		if err != nil {
@@ -124,8 +138,10 @@ func (c *camtStatement) check(s *Statement) {
 		case terms.Either(c.currency, b.Amount.Currency) == terms.Unclear:
 		case kind == "OPBD" || kind == "PRCD":
 			openings = append(openings, amount)
+			opened = b.day()
 		case kind == "CLBD":
 			closings = append(closings, amount)
+			closed = b.day()
 		}
 	}
 	if c.isPage || c.currency == terms.Unclear || closings == nil {
@@ -138,5 +154,10 @@ func (c *camtStatement) check(s *Statement) {
 		s.setEnds(c.firstRow, explained, explained+c.sum)
 	} else if openings != nil && !slices.ContainsFunc(openings, isFiltered) {
 		s.doubtFrom(c.firstRow, c.line)
+		return
+	}
+
+	if c.format != "camt.054" {
+		s.coverBalances(c.accountName(), opened, closed, c.firstRow)
 	}
 }

@@ -121,7 +121,7 @@ func (c *camtStatement) addEntry(e *entry, line int, s *Statement) error {
 	if err != nil {
 		return err
 	}
-	r.Line, r.Format, r.Account = line, c.format, accountOf(cmp.Or(c.account.IBAN, c.account.Other, c.account.Other1))
+	r.Line, r.Format, r.Account = line, c.format, c.accountName()
 	if own := strings.TrimSpace(c.account.Currency); own != "XXX" && terms.Either(own, r.Currency) == terms.Unclear {
 		r.doubt(hasNoClearCurrency)
 	}

@@ -129,6 +129,7 @@ func (f *File) add(name string, file []byte) (err error) {
 	if err == nil && slices.ContainsFunc(s.Rows, func(r Row) bool { return len(r.Payer)+len(r.Text) > maxText }) {
 		return errDamaged
 	}
+	s.coverRows()
 	slices.SortStableFunc(s.Ignored, func(a, b Ignored) int { return a.Line - b.Line })
 	return err
 }

@@ -114,6 +114,7 @@ type message struct {
 	account, currency string
 	isReport          bool
 	balances          []int64
+	days              []time.Time // of the balances
 	rows              []*Row
 	texts             [][]string // of each row
 }
@@ -150,6 +151,7 @@ func (f *File) readMessage(fields []*field, s *Statement) error {
 		s.doubtFrom(firstRow, fields[0].line)
 	default:
 		s.setEnds(firstRow, m.balances[0], m.balances[1])
+		s.coverBalances(m.account, m.days[0], m.days[1], firstRow)
 	}
 	return nil
 }
@@ -182,6 +184,7 @@ func (m *message) read(f *field, s *Statement) error {
 			balance = -balance
 		}
 		m.balances = append(m.balances, balance)
+		m.days = append(m.days, balanceDay("060102", text[1:]))
 		s.ignore(f.line, isBalance)
 	case "64", "65", "90":
 		s.ignore(f.line, isBalance)

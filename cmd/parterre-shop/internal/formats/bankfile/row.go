@@ -19,6 +19,7 @@ type Statement struct {
 	Name    string // of the file in a ZIP file; "" = it came alone
 	Rows    []Row
 	Ignored []Ignored
+	Periods []Period // that it is known to cover
 	// Lookalike is the layout of a CSV file in which debits could pass for credits; "" = they could not. One without a
 	// heading may be another bank's. One without signs may have debits, though the file that staff saw had none.
 	Lookalike string

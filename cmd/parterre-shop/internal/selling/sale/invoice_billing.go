@@ -194,25 +194,28 @@ func (s *Sale) remindAndWait(p *Purchase, now time.Time) jobs.Next {
 }
 
 // isDebtInDoubt reports whether an overdue purchase is not plainly unpaid: a part was paid other than by gift cards, a
-// bank's file has money that may be for it, staff have read no recent file, or a recovery has restored one of its
-// invoices.
+// bank's file has money that may be for it, a statement is missing, or a recovery has restored one of its invoices.
 func (s *Sale) isDebtInDoubt(ctx context.Context, p *Purchase) (bool, error) {
-	isBankChecked, err := s.hasReadBankFileAfter(ctx, arrivesAfter(s.local(p.PayUntil)))
-	if err != nil {
-		return false, err
-	}
-	isInBankFile, err := s.mayBePaid(ctx, p)
-	if err != nil {
-		return false, err
-	}
 	invoices, err := s.InvoicesOf(ctx, p)
+	if err != nil {
+		return false, err
+	}
+	isBankChecked, err := s.areStatementsRead(ctx, invoices, s.local(p.PayUntil))
+	if err != nil {
+		return false, err
+	}
+	isInBankFile, err := s.mayBePaid(ctx, p) // after the days, since an import stores its transfers first
+	if err != nil {
+		return false, err
+	}
+	hasUnnamed, err := s.hasUnnamedCredit(ctx, p)
 	if err != nil {
 		return false, err
 	}
 
 	isPartlyPaid := p.Payments.Sum() > p.Payments.By(Gift)
 	isRestored := slices.ContainsFunc(invoices, func(i Invoice) bool { return i.IsRestored })
-	return isPartlyPaid || isInBankFile || !isBankChecked || isRestored, nil
+	return isPartlyPaid || isInBankFile || hasUnnamed || !isBankChecked || isRestored, nil
 }
 
 // lapse returns the step that cancels the tickets of an invoice which was not paid in time.

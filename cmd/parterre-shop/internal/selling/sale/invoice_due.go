@@ -114,13 +114,26 @@ func remindAt(due time.Time) time.Time {
 // lapsesAt returns when the wait for a bank transfer ends.
 func lapsesAt(due time.Time) time.Time { return afterWorkingDays(due, workingDaysOfGrace) }
 
-// arrivesAfter returns the end of the last working day on which a transfer of the due day may still be under way.
-func arrivesAfter(due time.Time) time.Time { return afterWorkingDays(due, workingDaysToArrive-1) }
+// daysOfTransfer returns the days, as 2027-03-26, on which a bank may book the timely payment of an invoice. There is
+// at least one.
+func daysOfTransfer(written, due time.Time) (days []string) {
+	last := later(written, afterWorkingDays(due, workingDaysToArrive)).Format(time.DateOnly)
+	for day := written; day.Format(time.DateOnly) < last; day = afterWorkingDays(day, 1) {
+		if isWorkingDay(day) {
+			days = append(days, day.Format(time.DateOnly))
+		}
+	}
+	return append(days, last)
+}
+
+func isWorkingDay(at time.Time) bool {
+	return at.Weekday() != time.Saturday && at.Weekday() != time.Sunday
+}
 
 func afterWorkingDays(at time.Time, days int) time.Time {
 	for days > 0 {
 		at = at.AddDate(0, 0, 1)
-		if at.Weekday() != time.Saturday && at.Weekday() != time.Sunday {
+		if isWorkingDay(at) {
 			days--
 		}
 	}

@@ -1,6 +1,7 @@
 package sale_test
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net/http"
@@ -150,20 +151,57 @@ func TestTheTillsMoneyGoesBackIfTheCoreRefusesThePlaces(t *testing.T) {
 	}
 }
 
-func TestAnInvoiceDoesNotLapseWithoutARecentStatement(t *testing.T) {
-	due := time.Now().AddDate(0, 0, -10)
-	for name, readAt := range map[string]time.Time{"none": {}, "before a transfer can arrive": due.Add(time.Hour)} {
+// overdueWith makes an invoice of Monday, 20 to 26 days ago, that was due on Friday, and imports statements. Each has
+// the first and the last of its days, counted from that Monday. An empty account is the invoice's.
+func overdueWith(
+	t *testing.T, w *saletest.World, shop *sale.Sale, account string, statements [][2]int,
+) (*sale.Purchase, *sale.Invoice) {
+	t.Helper()
+	p, invoice := withheldIn(w, t, shop)
+	monday := time.Now().UTC().Truncate(24*time.Hour).AddDate(0, 0, -20)
+	for monday.Weekday() != time.Monday {
+		monday = monday.AddDate(0, 0, -1)
+	}
+	noon := monday.Add(12 * time.Hour)
+	must(t, w.DB.ExecTx(`update invoices set at = $1`, noon.UnixMilli()))
+
+	for _, days := range statements {
+		period := bankfile.Period{
+			Account: cmp.Or(account, invoice.Account.IBAN),
+			First:   monday.AddDate(0, 0, days[0]), Last: monday.AddDate(0, 0, days[1]),
+		}
+		file := &bankfile.File{Statements: []bankfile.Statement{{Periods: []bankfile.Period{period}}}}
+		_, err := bankimport.Import{Sale: shop}.Read(t.Context(), file, "olga")
+		must(t, err)
+	}
+
+	must(t, w.DB.ExecTx(`update purchases set pay_until = $1, due = 1`, noon.AddDate(0, 0, 4).UnixMilli()))
+	return w.Finish(t, p.ID), invoice
+}
+
+func TestAnInvoiceLapsesOnceStatementsCoverItsWorkingDays(t *testing.T) {
+	w := saletest.NewWorld(t)
+	p, _ := overdueWith(t, w, w.NewShop(t, http.DefaultTransport), "", [][2]int{{7, 8}, {0, 4}})
+	if p.Billing != sale.Lapsed {
+		t.Errorf("the order is %s", p.Billing)
+	}
+}
+
+func TestAnInvoiceDoesNotLapseWithoutItsStatements(t *testing.T) {
+	for name, c := range map[string]struct {
+		account    string
+		statements [][2]int
+	}{
+		"none":            {},
+		"another account": {"DE89370400440532013000", [][2]int{{0, 20}}},
+		"earlier days":    {"", [][2]int{{-5, 7}}},
+		"later days":      {"", [][2]int{{1, 20}}},
+		"a missing day":   {"", [][2]int{{0, 1}, {3, 20}}},
+	} {
 		t.Run(name, func(t *testing.T) {
 			w := saletest.NewWorld(t)
 			shop := w.NewShop(t, http.DefaultTransport)
-			p, invoice := withheldIn(w, t, shop)
-			if !readAt.IsZero() {
-				must(t, saletest.NoteStatement(w.DB))
-				must(t, w.DB.ExecTx(`update bank_reports set at = $1`, readAt.UnixMilli()))
-			}
-
-			must(t, w.DB.ExecTx(`update purchases set pay_until = $1, due = 1`, due.UnixMilli()))
-			p = w.Finish(t, p.ID)
+			p, invoice := overdueWith(t, w, shop, c.account, c.statements)
 			if _, cases := w.CasesFor(t, p.ID); p.Billing != sale.Withheld || cases != "missing 10000" {
 				t.Fatalf("the order is %s, and staff see %q", p.Billing, cases)
 			}
@@ -180,10 +218,32 @@ func TestAnInvoiceDoesNotLapseWithoutARecentStatement(t *testing.T) {
 	}
 }
 
+func TestAnInvoiceDoesNotLapseWhileATotalMayHaveItsPayment(t *testing.T) {
+	w := saletest.NewWorld(t)
+	shop := w.NewShop(t, http.DefaultTransport)
+	p, _ := withheldIn(w, t, shop)
+	must(t, saletest.NoteStatement(w.DB))
+
+	total := bankfile.Row{
+		State: bankfile.Booked, Day: time.Now().UTC().Truncate(24 * time.Hour), Amount: p.Outstanding + 500,
+		Currency: "CHF", IsSum: true,
+	}
+	file := &bankfile.File{Statements: []bankfile.Statement{{Rows: []bankfile.Row{total}}}}
+	_, err := bankimport.Import{Sale: shop}.Read(t.Context(), file, "olga")
+	must(t, err)
+
+	must(t, w.DB.ExecTx(`update purchases set pay_until = 1, due = 1`))
+	p = w.Finish(t, p.ID)
+	if p.Billing != sale.Withheld {
+		t.Errorf("the order is %s", p.Billing)
+	}
+}
+
 func TestAnInvoiceDoesNotLapseWhileItsPaymentIsListed(t *testing.T) {
 	w := saletest.NewWorld(t)
 	ctx, shop := t.Context(), w.NewShop(t, http.DefaultTransport)
 	p, invoice := withheldIn(w, t, shop)
+	must(t, saletest.NoteStatement(w.DB))
 	tooMuch := bankfile.Statement{Rows: []bankfile.Row{saletest.Paying(invoice, p.Outstanding+1)}}
 	_, err := bankimport.Import{Sale: shop}.Read(ctx, &bankfile.File{Statements: []bankfile.Statement{tooMuch}}, "olga")
 	if err := errors.Join(err, shop.Store.ExecTx(`update purchases set pay_until = 1, due = 1`)); err != nil {

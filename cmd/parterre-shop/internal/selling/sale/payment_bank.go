@@ -147,12 +147,37 @@ func (s *Sale) mayBePaid(ctx context.Context, p *Purchase) (bool, error) {
 	return s.mayBePaid(ctx, earlier)
 }
 
-// hasReadBankFileAfter reports whether staff have imported a bank's file after a time. Reports expire, and are deleted
-// when a customer is erased, so the answer can be a wrong no, which leaves the decision to staff.
-func (s *Sale) hasReadBankFileAfter(ctx context.Context, at time.Time) (hasRead bool, err error) {
-	const query = `select exists (select 1 from bank_reports where at > $1)`
-	err = s.Store.QueryRowContext(ctx, query, at.UnixMilli()).Scan(&hasRead)
-	return hasRead, err
+// areStatementsRead reports whether staff have imported the statements that would show the payment of some invoices:
+// those of each invoice's account, from the day of the invoice until a transfer of the due day has arrived.
+func (s *Sale) areStatementsRead(ctx context.Context, invoices Invoices, due time.Time) (bool, error) {
+	for i := range invoices {
+		invoice := &invoices[i]
+		if invoice.ToPay <= 0 {
+			continue
+		}
+
+		needed := daysOfTransfer(s.local(invoice.At), due)
+		covered, err := s.Store.Texts(ctx, `select day from bank_days where account = $1 and day between $2 and $3`,
+			invoice.Account.IBAN, needed[0], needed[len(needed)-1])
+		if err != nil {
+			return false, err
+		}
+		if slices.ContainsFunc(needed, func(day string) bool { return !slices.Contains(covered, day) }) {
+			return false, nil
+		}
+	}
+	return slices.ContainsFunc(invoices, func(i Invoice) bool { return i.ToPay > 0 }), nil
+}
+
+// hasUnnamedCredit reports whether a transfer waits for staff that names no purchase, has come since a purchase began,
+// and is large enough to pay it. It may lack its reference, or be the total of several payments.
+func (s *Sale) hasUnnamedCredit(ctx context.Context, p *Purchase) (has bool, err error) {
+	since := s.local(p.Created).AddDate(0, 0, -2) // a transfer has only a day, in the bank's time zone
+	err = s.Store.QueryRowContext(ctx, `select exists (select 1 from transfers t
+		where state = 'open' and at >= $1 and amount >= $2
+		and not exists (select 1 from transfer_purchases n where n.transfer = t.transfer))`,
+		since.UnixMilli(), p.Outstanding).Scan(&has)
+	return has, err
 }
 
 // listedTransfers counts the transfers that wait for staff and name a purchase. Credits are incoming transfers, and

@@ -75,6 +75,16 @@ func Statement(amountsAndTexts ...string) string {
 	return file + "</Stmt></BkToCstmrStmt></Document>"
 }
 
+// EmptyStatement returns a camt.053 file which shows that nothing has come to the house's account in the last week.
+func EmptyStatement() string {
+	balance := func(kind string, days int) string {
+		return fmt.Sprintf(`<Bal><Tp><CdOrPrtry><Cd>%s</Cd></CdOrPrtry></Tp><Amt Ccy="CHF">0</Amt>
+			<CdtDbtInd>CRDT</CdtDbtInd><Dt><Dt>%s</Dt></Dt></Bal>`, kind, time.Now().AddDate(0, 0, days).Format(time.DateOnly))
+	}
+	return "<Document><BkToCstmrStmt><Stmt><Acct><Id><IBAN>" + HouseIBAN + "</IBAN></Id></Acct>" +
+		balance("OPBD", -7) + balance("CLBD", 1) + "</Stmt></BkToCstmrStmt></Document>"
+}
+
 // BankForm returns the form that sends a bank's file.
 func BankForm(t *testing.T, file string) (kind string, body []byte) {
 	var text bytes.Buffer

@@ -111,7 +111,6 @@ var allowedScans = []allowedScan{
 	{`sightings_at|transfers_former`, `\bat >= \$1\b`, "a bank's file is compared with the transfers of its days"},
 	{`bank_drafts|bank_layouts|move_drafts|move_imports`, ``, "a few rows"},
 	{`bank_reports`, `^delete from bank_reports where exists`, "erasing a customer deletes all; they are of 30 days"},
-	{`bank_reports`, `^select exists .* where at > `, "once for each overdue invoice; they are of 30 days"},
 	{`payments_till`, `^select distinct till from payments`, "staff choose a till; no buyer waits for it"},
 }
 

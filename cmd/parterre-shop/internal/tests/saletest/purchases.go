@@ -2,8 +2,8 @@ package saletest
 
 import (
 	"context"
-	"crypto/rand"
 	"database/sql"
+	"encoding/json"
 	"fmt"
 	"strings"
 	"time"
@@ -76,11 +76,29 @@ func Paying(i *sale.Invoice, amount int64) bankfile.Row {
 	return bankfile.Row{State: bankfile.Booked, Day: time.Unix(0, 0), Amount: amount, Currency: "CHF", Text: i.Reference}
 }
 
-// NoteStatement records that staff have just imported a bank's file without payments. Only then do invoices lapse.
+// NoteStatement records that imported statements cover the days around today, for the accounts of all invoices. Only
+// then do invoices lapse.
 func NoteStatement(s *store.Store) error {
-	id := rand.Text()
-	return s.ExecTx(`insert into bank_reports (report, at, lines) values ($1, $2, $3)`,
-		id, time.Now().UnixMilli(), s.Seal("null", "report", id))
+	accounts, err := s.Texts(context.Background(), `select account from invoices union select account from shop
+		where account != ''`)
+	if err != nil {
+		return err
+	}
+
+	for _, text := range accounts {
+		var account remittance.Account
+		if err := json.Unmarshal([]byte(text), &account); err != nil {
+			return err
+		}
+		for days := -1; days <= 1; days++ {
+			err := s.ExecTx(`insert into bank_days (account, day) values ($1, $2) on conflict do nothing`,
+				account.IBAN, time.Now().UTC().AddDate(0, 0, days).Format(time.DateOnly))
+			if err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func AskForInvoice(ctx context.Context, s *sale.Sale, p *sale.Purchase) error {

@@ -220,7 +220,7 @@ func TestThePlacesOfAnUnpaidInvoiceGoToTheLineFirst(t *testing.T) {
 	class := o.InvoicesFor(s.Event, "Rain", "2")
 	s.Begin()
 	s.Join("anna", "1")
-	o.Uploads(e2e.Statement()) // it shows that nobody has paid
+	o.Uploads(e2e.EmptyStatement())
 	o.Ages(class, 7)
 	o.MailSays(class, "Credit note 2", "did not arrive in time")
 	s.Offer("anna")

@@ -98,6 +98,7 @@ func TestInvoices(t *testing.T) {
 		o.MailSays(late, "Credit note 5", "CHF 12.50", "Please transfer CHF 300.00", late.Reference)
 	})
 	step("nobody pays", func(t *testing.T) {
+		o.Uploads(e2e.EmptyStatement())
 		o.Ages(late, 7)
 		o.MailSays(late, "Credit note 6", "did not arrive in time")
 		o.Open("/staff/orders/" + late.Purchase)

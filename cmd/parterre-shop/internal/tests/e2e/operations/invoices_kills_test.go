@@ -20,6 +20,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/internal/testing/poll"
 )
 
@@ -148,6 +149,7 @@ func answerHas(answer *http.Response, err error) func(string) bool {
 // endInvoices lets the time for all open invoices run out. An exchange has paid a part with its old tickets, so it is
 // not cancelled: it becomes an open item, and its tickets stay withheld until the rest comes.
 func (s *storm) endInvoices() {
+	e2e.Succeeds(s.t, saletest.NoteStatement(s.books))
 	_, err := s.books.Exec(`update purchases set pay_until = 1, due = 1 where step = 'owed'`)
 	e2e.Succeeds(s.t, err)
 	s.settle()
