@@ -245,3 +245,18 @@ func typesOf(e *catalog.Event, ofSeasons bool) []client.TicketType {
 		return catalog.IsSeason(t.Key) != ofSeasons
 	})
 }
+
+// ShowHasBallot reports whether a ballot sells a coming date of an event's show, even one that the user may not see.
+func (p *Planner) ShowHasBallot(ctx context.Context, e *catalog.Event) (bool, error) {
+	if e.HasBallot || e.DateOf == "" {
+		return e.HasBallot, nil
+	}
+
+	all, err := p.Catalog.NotPast(ctx, p.Cluster)
+	if err != nil {
+		return false, err
+	}
+	return slices.ContainsFunc(catalog.DatesOf(e, all), func(d *catalog.Event) bool {
+		return d.HasBallot && !d.IsOver() && !d.IsCancelled()
+	}), nil
+}

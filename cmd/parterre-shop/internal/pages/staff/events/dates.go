@@ -54,9 +54,18 @@ func makeDates(v *frame.Visit, model *catalog.Event) error {
 	if err != nil {
 		return err
 	}
+	hasBallot, err := v.Planner.ShowHasBallot(v.R.Context(), model)
+	if err != nil {
+		return err
+	}
+	if hasBallot { // the copies of a draft stay drafts, so that nobody buys before they are in the ballot
+		model = new(*model)
+		model.State = "draft"
+	}
+
 	dates := planner.Plan(model, days.Values, all)
 	if !v.IsSure() {
-		return askAboutDates(v, model, all, dates, days.LeftOut)
+		return askAboutDates(v, model, hasBallot, dates, days.LeftOut)
 	}
 	isOnSale, err := v.Planner.MakeDates(v.R.Context(), model, dates)
 	if err != nil {
@@ -81,15 +90,14 @@ func makeDates(v *frame.Visit, model *catalog.Event) error {
 }
 
 func askAboutDates(
-	v *frame.Visit, model *catalog.Event, all []*catalog.Event, dates []*planner.NewDate, leftOut []string,
+	v *frame.Visit, model *catalog.Event, hasBallot bool, dates []*planner.NewDate, leftOut []string,
 ) error {
 	effects := []string{v.T("The new performances are drafts until you put them on sale.")}
 	if model.State == "on_sale" {
 		effects[0] = v.T("The new performances go on sale as soon as the last one is made.")
 	}
-	if slices.ContainsFunc(catalog.DatesOf(model, all), func(e *catalog.Event) bool { return e.HasBallot }) {
-		effects = append(effects, v.T("The ballot does not include new performances, so anybody can buy their seats once "+
-			"they are on sale. To add them, press “Save the ballot” again before entries close."))
+	if hasBallot {
+		effects = append(effects, v.T("To add performances to the ballot, press “Save the ballot” again before entries close."))
 	}
 
 	count := 0
@@ -116,7 +124,17 @@ func sellDrafts(v *frame.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
-	drafts := planner.Drafts(catalog.DatesOf(e, all))
+	dates := catalog.DatesOf(e, all)
+	drafts := planner.Drafts(dates)
+	dates = slices.DeleteFunc(dates, func(d *catalog.Event) bool { return !slices.Contains(drafts, d.Key()) })
+	isAsked, err := v.AskAboutBallot(dates...)
+	if err != nil {
+		return err
+	}
+	if isAsked {
+		return nil
+	}
+
 	if err := v.Planner.PutOnSale(v.R.Context(), drafts); err != nil {
 		return err
 	}

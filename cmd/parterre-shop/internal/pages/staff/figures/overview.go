@@ -262,6 +262,16 @@ func setState(v *frame.Visit, e *catalog.Event) error {
 	case state == "on_sale" && len(e.Prices) == 0:
 		return frame.ErrNoPrices
 	}
+	if e.IsDraft() {
+		isAsked, err := v.AskAboutBallot(e)
+		if err != nil {
+			return err
+		}
+		if isAsked {
+			return nil
+		}
+	}
+
 	var isOvertaken bool
 	err := catalog.RetryIfChanged(func() error {
 		now, err := v.Core.Event(v.R.Context(), e.Key(), client.Strong())

@@ -108,7 +108,7 @@ func TestABallotLeadsFromTheStaffsFormToATicket(t *testing.T) {
 }
 
 func TestStaffReadWhatABallotLeavesOut(t *testing.T) {
-	const warning = "The ballot does not include new performances"
+	const warning = "To add performances to the ballot"
 	l := e2e.OpenLottery(t, shoptest.StartNode(t), "cats")
 	first := l.OpenCats(t, l.OpenBooks(t), 2)
 	olga := l.Olga
@@ -127,6 +127,38 @@ func TestStaffReadWhatABallotLeavesOut(t *testing.T) {
 	olga.Press("Save the ballot")
 	previewDate()
 	olga.Reads(warning)
+
+	added := "cats-" + first.AddDate(0, 0, 5).Format(time.DateOnly)
+	isIn := func(state string) {
+		t.Helper()
+		e, err := l.Core.Event(t.Context(), added, client.Strong())
+		e2e.Succeeds(t, err)
+		if e.State != state {
+			t.Fatalf("the new performance has the state %s, want %s", e.State, state)
+		}
+	}
+	olga.Press("Make 1 performance")
+	isIn("draft")
+	for page, button := range map[string]string{"cats-1/dates": "Put all drafts on sale", added: "Put on sale"} {
+		olga.Open("/staff/events/" + page)
+		olga.Press(button)
+		olga.Reads("Sell without the ballot?", "is not in the ballot")
+		isIn("draft")
+	}
+
+	olga.Open("/staff/events/cats-1/ballot")
+	olga.Press("Save the ballot")
+	olga.Open("/staff/events/" + added)
+	olga.Press("Put on sale")
+	isIn("on_sale")
+
+	first = first.AddDate(0, 0, 1)
+	added = "cats-" + first.AddDate(0, 0, 5).Format(time.DateOnly)
+	previewDate()
+	olga.Press("Make 1 performance")
+	olga.Press("Put all drafts on sale")
+	olga.Press("Sell without the ballot")
+	isIn("on_sale")
 }
 
 // namesAddOns adds a gift card to an entry's offer, and reads its name on the entry's page.
