@@ -83,6 +83,9 @@ func (b *PlainBrowser) Sets(page string, fields ...string) {
 	b.Open(page)
 	b.Fills(fields...)
 	b.Press("Save")
+	if strings.Contains(b.Page, "Change the time zone?") { // most test shops begin with an event
+		b.Press("Change the time zone")
+	}
 }
 
 // RefusesAt presses a button, and checks that the reason stands at a field.

@@ -40,8 +40,9 @@ func saveOrganisation(v *frame.Visit, p *housePage) error {
 			return frame.InvalidAt(field, "The name must have 1 to %s characters.", maxName)
 		}
 	}
+	zone := v.Zone()
 	if p.isFree(shopsettings.Zone) {
-		zone, _ := shows.ParseZone(v.Field(shopsettings.Zone))
+		zone, _ = shows.ParseZone(v.Field(shopsettings.Zone))
 		if zone == nil {
 			return frame.InvalidAt(shopsettings.Zone, "Enter a time zone such as Europe/Zurich.")
 		}
@@ -58,6 +59,15 @@ func saveOrganisation(v *frame.Visit, p *housePage) error {
 	if err != nil {
 		return err
 	}
+
+	isAsked, err := askAboutZone(v, zone)
+	if err != nil {
+		return err
+	}
+	if isAsked {
+		return nil
+	}
+
 	save := func(v *frame.Visit) error { return v.House.SaveWith(v.R.Context(), v.Change, values, &p.Seller) }
 	if shopsettings.ChangesPayee(&p.saved.Seller, &p.Seller) {
 		err = v.Guard(frame.Manager, securitylog.Account, save)

@@ -21,6 +21,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
+	"github.com/parterre/parterre/httpapi/client"
 )
 
 // startTwin runs a second process's shop on the same database, with flags and variables, and returns its address.
@@ -252,6 +253,8 @@ func TestIssuedInvoicesAndClosedMonthsIgnoreTheSettings(t *testing.T) {
 		return append(all, m.Get(m.Street.Shop+"/staff/reports/journal?as=csv&from="+m.Day+"&until="+m.Day).Says(m.Day).Page)
 	}
 	before := files()
+	_, err := m.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{TimeZone: new("UTC")}) // it has tickets
+	e2e.Succeeds(t, err)
 	m.Sets("/staff/organisation", append(e2e.Playhouse, "Time zone", "Asia/Tokyo")...)
 	m.Sets("/staff/branding", "Logo (PNG or JPEG)", "cosi.png", "Colour", "#7c2d12")
 	for i, file := range files() {

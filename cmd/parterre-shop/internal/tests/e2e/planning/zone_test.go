@@ -1,0 +1,53 @@
+package planning
+
+import (
+	"testing"
+	"time"
+
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/httpapi/client"
+)
+
+func TestANewTimeZoneShiftsNoEventUnasked(t *testing.T) {
+	s := e2e.OpenBareWithEvent(t)
+	ada := s.Admin
+	ada.Sets("/staff/organisation", e2e.Playhouse...)
+	begins := time.Date(time.Now().Year()+1, 1, 20, 18, 30, 0, 0, time.UTC)
+	for _, event := range []string{"sold", "unsold"} {
+		_, err := s.Core.PutEvent(t.Context(), event, client.Settings{
+			Chart: "hall", Name: &event, StartsAt: &begins, Currency: "CHF", Prices: map[string]int64{"1": 5000},
+			State: "on_sale",
+		})
+		e2e.Succeeds(t, err)
+	}
+	_, err := s.Core.Sell(t.Context(), "sold", client.SaleRequest{Seats: []string{"A-1-1"}})
+	e2e.Succeeds(t, err)
+	choose := func(zone string) {
+		ada.Open("/staff/organisation")
+		ada.Fill("Time zone", zone)
+	}
+	shows := func(event, clock string) {
+		t.Helper()
+		ada.Open("/staff/events/" + event + "/times")
+		ada.Has("Begins", begins.Format(time.DateOnly)+"T"+clock, false)
+	}
+
+	choose("Berlin") // which has the same times
+	ada.Press("Save")
+	ada.Lacks("Change the time zone?")
+
+	choose("London")
+	ada.RefusesAt("Save", "Time zone", "has sold tickets")
+	shows("sold", "19:30")
+	ada.Fill("Time zone", "Berlin")
+	ada.Press("Save the times")
+
+	choose("London")
+	ada.Press("Save")
+	ada.Reads("Change the time zone?", "would begin at 18:30")
+	shows("unsold", "19:30")
+
+	ada.Sets("/staff/organisation", "Time zone", "London")
+	shows("sold", "19:30")
+	shows("unsold", "18:30")
+}
