@@ -14,6 +14,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/telemetry"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/analytics"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/pay/stripe"
 	"github.com/parterre/parterre/httpapi/client"
 	"github.com/parterre/parterre/internal/guard"
 )
@@ -86,7 +87,7 @@ func (r *running) assemble(ctx context.Context, metrics prometheus.Registerer, s
 	metrics.MustRegister(first.Sale.Metrics(), r.diskMetric(r.db), backupMetric(r.db), refusalsMetric(r.editions.clientWatch))
 	first.Post.Register(metrics)
 	r.history = &history{sale: first.Sale, log: r.Log, stop: stop, checked: make(chan struct{})}
-	r.tracking = &analytics.Analytics{Services: r.Analytics, Store: r.db, Log: r.Log}
+	r.tracking = &analytics.Analytics{Services: r.Analytics, Store: r.db, Log: r.Log, TestPayments: stripe.TestPayments}
 	r.copier = &salesdb.Copier{
 		API: r.Core, DB: r.db.DB, Log: r.Log, Count: func(int, int, int) {}, Write: r.db.Background,
 		Portion: store.Portion, Gather: r.db.Pauses.Gather, Inspect: r.history.inspect, Also: r.followCopy,

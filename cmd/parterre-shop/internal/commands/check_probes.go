@@ -62,7 +62,7 @@ func (c *checkup) probes(ctx context.Context, wrong error) []probe {
 		{c.Wallets.Google != nil, probe{"Google Wallet", cannotTry("the key can be read; add a pass on a phone")}},
 		{c.Beacon.URL != "", probe{"beacon", c.Beacon.Probe}},
 		{c.HelpDesk != nil, probe{"help desk", c.probeHelpDesk}},
-		{len(c.Analytics) > 0, probe{"analytics", cannotTry("buy a ticket, and look for it in the live report")}},
+		{len(c.Analytics) > 0, probe{"analytics", cannotTry("buy a ticket without a test key, and look for it in the live report")}},
 	} {
 		if optional.isSet {
 			all = append(all, optional.probe)

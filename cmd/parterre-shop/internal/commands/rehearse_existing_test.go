@@ -40,7 +40,10 @@ func rehearsalIn(t *testing.T, s *e2e.Street, provider string) (*sandbox.Rehears
 }
 
 func TestARehearsalSellsAnUnsoldEventInAShopThatExists(t *testing.T) {
-	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) { c.Returns, c.AddressHeader = 0, replay.AddressHeader })
+	s := e2e.OpenAt(t, shoptest.StartNode(t), func(c *app.Config) {
+		c.Returns, c.AddressHeader = 0, replay.AddressHeader
+		c.Provider.(*stripe.Client).Secret = "sk_test_demo" // as in the manual
+	})
 	r, said := rehearsalIn(t, s, s.Provider.(*stripe.Client).URL)
 	err := r.PlayInExisting(t.Context(), r.Stage)
 	if err != nil && !strings.HasPrefix(err.Error(), "this would have broken") { // as it may on a busy machine

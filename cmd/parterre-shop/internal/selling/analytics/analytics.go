@@ -67,6 +67,8 @@ type Analytics struct {
 	Services []Service
 	Store    *store.Store
 	Log      *slog.Logger
+	// TestPayments begins the IDs of payments that move no money; "" = there are none.
+	TestPayments string
 }
 
 // errAddress does not repeat the address, since it has a key.
@@ -98,9 +100,18 @@ func (a *Analytics) Follow(ctx context.Context, tx *sql.Tx, changes []client.Cha
 	for i := range changes {
 		c := &changes[i]
 		isSale := c.Type == client.ChangeOrderConfirmed || c.Type == client.ChangeOrderCancelled
-		if !isSale || time.Since(c.At) > oldest {
+		if !isSale || time.Since(c.At) > oldest || len(a.Services) == 0 {
 			continue
 		}
+
+		isTest, err := a.isPaidInTest(ctx, tx, c)
+		if err != nil {
+			return err
+		}
+		if isTest {
+			continue
+		}
+
 		for _, service := range a.Services {
 			if err := a.write(ctx, tx, service.Name(), c); err != nil {
 				return err
@@ -108,6 +119,19 @@ func (a *Analytics) Follow(ctx context.Context, tx *sql.Tx, changes []client.Cha
 		}
 	}
 	return nil
+}
+
+// isPaidInTest reports whether a change is about an order that a test payment has paid. The payment decides, and not
+// the shop's present key, so that an order and its cancellation are either both reported or both left out.
+func (a *Analytics) isPaidInTest(ctx context.Context, tx *sql.Tx, c *client.Change) (isTest bool, err error) {
+	if a.TestPayments == "" {
+		return false, nil
+	}
+
+	err = tx.QueryRowContext(ctx, `select exists (select 1 from purchases p cross join purchases paid
+		where p.purchase = $1 and paid.purchase in (p.purchase, p.payer) and paid.payment like $2)`,
+		c.Buyer, a.TestPayments+"%").Scan(&isTest)
+	return isTest, err
 }
 
 func (a *Analytics) write(ctx context.Context, tx *sql.Tx, service string, c *client.Change) error {

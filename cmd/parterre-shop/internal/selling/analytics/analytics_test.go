@@ -50,7 +50,8 @@ func open(t *testing.T) (*Analytics, *services) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &Analytics{[]Service{&GA4{server.URL, "G-1", "s0"}, &Mixpanel{server.URL, "t0"}}, db, slog.New(slog.DiscardHandler)}, s
+	both := []Service{&GA4{server.URL, "G-1", "s0"}, &Mixpanel{server.URL, "t0"}}
+	return &Analytics{Services: both, Store: db, Log: slog.New(slog.DiscardHandler)}, s
 }
 
 // follow reports changes twice, and sends what is due.
