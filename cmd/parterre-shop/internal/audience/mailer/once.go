@@ -66,7 +66,7 @@ func (p *Post) claimMove(ctx context.Context, q *queued, r *report) error {
 	}
 	var isNews bool
 	err = p.Store.QueryRowContext(ctx, `select exists (select 1 from watched_events
-			where event = $1 and hall not in ($2, ''))
+			where event = $1 and hall not in ($2, '') and renamed_hall != $2)
 		or exists (select 1 from notices where due is not null and event = $1 and purchase = $3 and template = 'hall')`,
 		e.Key(), hallOf(e), q.purchase).Scan(&isNews)
 	if err != nil {

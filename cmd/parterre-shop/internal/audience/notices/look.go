@@ -62,10 +62,12 @@ type look struct {
 // look finds the notices that an event needs, and their recipients. It is safe to run at any time and to repeat.
 func (n *Notify) look(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	l := &look{Notify: n, now: time.Now(), next: maxPause, isResold: t.Step == stepResold}
+	var renamedHall string
 	err := n.Post.Store.QueryRowContext(ctx, `select cancelled = 1, starts_at, hall, differs_at, reminded,
-		public_start, previous_start, sold_out_at, kept, ballot, reached from watched_events where event = $1`, t.ID).
+		public_start, previous_start, sold_out_at, kept, ballot, reached, renamed_hall
+		from watched_events where event = $1`, t.ID).
 		Scan(&l.known.isCancelled, &l.known.startsAt, &l.known.hall, &l.differsAt, &l.reminded,
-			&l.dates.public, &l.dates.previous, &l.list.soldOutAt, &l.list.kept, &l.stage, &l.reached)
+			&l.dates.public, &l.dates.previous, &l.list.soldOutAt, &l.list.kept, &l.stage, &l.reached, &renamedHall)
 	if err != nil {
 		return jobs.Next{}, err
 	}
@@ -82,6 +84,9 @@ func (n *Notify) look(ctx context.Context, t *jobs.Task) (jobs.Next, error) {
 	l.is = knownOf(l.event)
 	if t.Step == stepLearn {
 		l.known = l.is
+	}
+	if l.is.hall == renamedHall {
+		l.known.hall = renamedHall
 	}
 	l.tellChanges()
 	if l.differsAt == 0 && !l.event.IsDraft() {
@@ -243,7 +248,8 @@ func suffix(template string, at time.Time) string {
 // write writes the notices, and what people know from now on.
 func (l *look) write(tx *sql.Tx) error {
 	known := store.Statement(`update watched_events set cancelled = $2, starts_at = $3, hall = $4, differs_at = $5,
-		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11, reached = $12
+		reminded = $6, public_start = $7, previous_start = $8, keeps = $9, sold_out_at = $10, kept = $11, reached = $12,
+		renamed_hall = case hall when $4 then renamed_hall else '' end
 		where event = $1`, l.event.Key(), store.Bit(l.known.isCancelled), l.known.startsAt, l.known.hall, l.differsAt,
 		l.reminded, l.dates.public, l.dates.previous, store.Bit(l.list.keeps), l.list.soldOutAt, l.list.kept, l.reached)
 	return store.InOrder(known, store.InOrder(l.writes...), lookOnceMore(l.event.Key()))(tx)

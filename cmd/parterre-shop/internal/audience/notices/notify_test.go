@@ -343,6 +343,28 @@ func (w *world) live(name, story string, c *crash) {
 	}
 }
 
+func TestBuyersHearNothingOfARenamedHall(t *testing.T) {
+	w := newWorld(t)
+	w.event("show", "Small hall", 10)
+	w.event("renamed", "Studio", 10)
+	w.event("elsewhere", "Large hall", 10)
+	w.buy("show", "ann")
+	w.set("show", client.Settings{State: "paused"})
+	w.work(w.shop(&crash{}))
+	w.must(w.shop(&crash{}).ExpectRename("show", "Small hall", "Studio"))
+
+	for mails, chart := range []string{"renamed", "elsewhere", "renamed"} { // the way back is a real move
+		w.change("show", func(ctx context.Context) error {
+			_, err := w.core.MoveEvent(ctx, "show", client.MoveRequest{Chart: chart})
+			return err
+		})
+		w.work(w.shop(&crash{}))
+		if got := w.told("ann@buyer.test"); len(got) != mails {
+			t.Errorf("after the move to %s, the buyer was told %q", chart, got)
+		}
+	}
+}
+
 // Each change of an event leads to the right notice for its buyer.
 func TestBuyersAreNotifiedOfChanges(t *testing.T) {
 	w := newWorld(t)

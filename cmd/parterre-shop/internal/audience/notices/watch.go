@@ -70,6 +70,13 @@ func (n *Notify) storeKnown(ctx context.Context, event string) error {
 	})
 }
 
+// ExpectRename notes that the hall which an event's buyers know under one name is about to get another, so that they
+// are not told of a move. An empty new name withdraws that. Buyers who know another hall are still told.
+func (n *Notify) ExpectRename(event, from, to string) error {
+	return n.Post.Store.ExecTx(`update watched_events set renamed_hall = case hall when $2 then $3 else '' end
+		where event = $1`, event, from, to)
+}
+
 // dates are an event's announced start and its previous start; 0 = unknown.
 type dates struct{ public, previous int64 }
 

@@ -118,7 +118,7 @@ var harmless = map[string]string{
 	"transfer_purchases": "transfer purchase",
 	"vat_rates":          "scope category rate",
 	"watched_events": queue + "event stale cancelled starts_at hall differs_at reminded public_start previous_start " +
-		"keeps sold_out_at kept ballot reached",
+		"keeps sold_out_at kept ballot reached renamed_hall",
 	"webhook_endpoints": "endpoint failing_since off_at off_reason wait_until",
 	"webhook_positions": "endpoint event revision failures retry_at unsent may_overtake rewind",
 }

@@ -47,7 +47,7 @@ var offers = form.Offers{
 	"POST /staff/events/{event}/dates":      "days weekday at until",
 	"POST /staff/events/{event}/dates/sell": "version",
 	"POST /staff/events/{event}/copy":       "name starts_at",
-	"POST /staff/events/{event}/hall":       "version do chart seats tables rows capacity:* price:* later accept_loss",
+	"POST /staff/events/{event}/hall":       "version do chart seats tables rows capacity:* price:* later accept_loss same_venue",
 	"POST /staff/events/{event}/hall/step":  "do end listed:* seat:*",
 
 	// Settings

@@ -65,10 +65,14 @@ type hallReview struct {
 	Gone       int
 
 	HasLiveCategories, AcceptsCategoryLoss bool
+	IsSameVenue                            bool
 }
 
 // categoryLossField is the box with which a user accepts that seats lose their live price categories.
 const categoryLossField = "accept_loss"
+
+// sameVenueField is the box with which a user says that a hall has only got another name.
+const sameVenueField = "same_venue"
 
 // beginHallChange shows what a form of the page Hall will do, and begins it when the user is sure.
 func beginHallChange(v *frame.Visit, e *catalog.Event) error {
@@ -99,7 +103,29 @@ func beginHallChange(v *frame.Visit, e *catalog.Event) error {
 	if err != nil {
 		return err
 	}
+	if err := expectRename(v, review, cmp.Or(wish.From.Name, e.Event.Chart)); err != nil {
+		return err
+	}
 	return goOnWith(v, change, &planner.Decision{})
+}
+
+// expectRename keeps the mail about a new venue from the dates of a hall that only gets another name. Otherwise it
+// withdraws what an abandoned change has noted.
+func expectRename(v *frame.Visit, review *hallReview, from string) error {
+	var to string
+	if review.IsSameVenue {
+		to = review.Name
+	}
+
+	for _, date := range review.Dates {
+		if date.Refusal.Reason != "" {
+			continue
+		}
+		if err := v.Notify.ExpectRename(date.Key(), from, to); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func reviewHall(v *frame.Visit, e *catalog.Event, wish *hallWish) (*hallReview, error) {
@@ -107,6 +133,8 @@ func reviewHall(v *frame.Visit, e *catalog.Event, wish *hallWish) (*hallReview, 
 	maps.DeleteFunc(r.Fields, func(name string, _ []string) bool { return strings.HasPrefix(name, "price:") })
 	r.AcceptsCategoryLoss = r.Fields.Has(categoryLossField)
 	r.Fields.Del(categoryLossField)
+	r.IsSameVenue = r.Fields.Has(sameVenueField)
+	r.Fields.Del(sameVenueField)
 	if len(e.Prices) > 0 {
 		r.Categories = wish.NewCategories()
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/catalog"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/programme/shows"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/record"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/ticket"
@@ -451,4 +452,29 @@ func TestAKeyThatLacksTheNewHallLeavesAChangeAlone(t *testing.T) {
 
 	olga.Press("Give these seats")
 	olga.Says("The seating plan is changed.")
+}
+
+func TestAHallGetsAnotherNameWithoutAMailAboutANewVenue(t *testing.T) {
+	s := e2e.Open(t)
+	db := s.OpenBooks(t)
+	e2e.NewBuyer(t).Buy(s, "anna", "1")
+	drawing, err := catalog.ReadDrawing(t.Context(), s.Core, "hall")
+	e2e.Succeeds(t, err)
+	drawing.Name = "Studio"
+	_, err = s.Core.PutChart(t.Context(), "studio", drawing.Canonical())
+	e2e.Succeeds(t, err)
+
+	olga := s.SignIn(t, "/staff/", s.Key(t, "olga", "planner"))
+	olga.Open("/staff/events/" + shoptest.Event + "/hall?chart=studio")
+	olga.Press("Move the event")
+	e2e.SetAttribute(olga.Field("Only the name is new: do not send this email"), "checked", "")
+	olga.Press("Pause the sale and go on")
+	olga.Says("The seating plan is changed")
+
+	poll.For(t, "the shop to see the new name", func() bool {
+		return e2e.NumberOf(t, db, `select count(*) from watched_events where hall = 'Studio'`) == 1
+	})
+	if mails := e2e.NumberOf(t, db, `select count(*) from notices where template = 'hall'`); mails > 0 {
+		t.Errorf("%d buyers are told of a new venue", mails)
+	}
 }
