@@ -1,9 +1,11 @@
 package cluster
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -14,12 +16,17 @@ import (
 // compares each log with two witnesses before its group can vote: the running members, which know what this node has
 // applied, and the archive, which has only committed entries.
 
+// maxArchiveWait bounds how long a start reads the archive, for all partitions together. A share that answers may still
+// need minutes to list a month's log.
+const maxArchiveWait = 10 * time.Second
+
 // witnesses has the evidence with which one start checks the logs.
 type witnesses struct {
 	// applied has, for each member that answered, what this node had applied in each partition; see hello.Applied.
 	applied map[string][]uint64
 	// archiveFails keeps a failing archive from delaying the start once for each partition.
 	archiveFails bool
+	archiveWait  time.Duration // how long this start has waited for the archive
 }
 
 // checkLog refuses a partition's log if that is known to be an older copy. See raftlog.Config.CheckLog.
@@ -36,7 +43,12 @@ func (n *Node) checkLog(part *partition, w *witnesses, last uint64, stamped *raf
 	if n.cfg.Archive.Store == nil || stamped == nil || w.archiveFails || n.state().mayStartEmpty() {
 		return nil
 	}
-	end, err := archive.Continues(n.ctx, n.cfg.Archive.Store, n.meta.Cluster, part.id, last, stamped)
+
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(n.ctx, maxArchiveWait-w.archiveWait)
+	defer cancel()
+	end, err := archive.Continues(ctx, n.cfg.Archive.Store, n.meta.Cluster, part.id, last, stamped)
+	w.archiveWait += time.Since(began)
 	if err != nil { // sales must not depend on the archive
 		w.archiveFails = true
 		n.log.Warn("the node starts without comparing its log with the archive", "error", err)

@@ -163,3 +163,38 @@ func TestAnotherLogsArchiveOrAHangingArchiveStopsNoNode(t *testing.T) {
 	}
 	decided(t, c.Node(0), clustertest.Sale("opening", "S-1"), seatmap.CodeOK)
 }
+
+// slowStore answers each list just before a start would give up on it, while it is slow.
+type slowStore struct {
+	archive.Store
+	isSlow, wasCutOff atomic.Bool
+}
+
+func (s *slowStore) List(ctx context.Context, dir, after string) ([]string, error) {
+	if s.isSlow.Load() {
+		select {
+		case <-time.After(1500 * time.Millisecond):
+		case <-ctx.Done():
+			s.wasCutOff.Store(true)
+			return nil, ctx.Err()
+		}
+	}
+	return s.Store.List(ctx, dir, after)
+}
+
+func TestAStartGivesUpOnASlowArchive(t *testing.T) {
+	store := &slowStore{Store: newShare(t)}
+	c := clustertest.Start(t, 1, clustertest.Partitions(8), clustertest.Configure(func(_ int, c *cluster.Config) {
+		c.Archive = archive.Options{Store: store, Interval: 20 * time.Millisecond}
+	}))
+	c.WaitSame()
+	c.Kill(0)
+
+	store.isSlow.Store(true)
+	c.Restart(0)
+	store.isSlow.Store(false)
+	c.WaitReady()
+	if !store.wasCutOff.Load() {
+		t.Error("the start has awaited the list of every partition")
+	}
+}
