@@ -135,6 +135,9 @@ func TestARestoreTakesOnlyTheClusterThatTheCopyOrTheOperatorNames(t *testing.T) 
 		"no copy": {hasNoCopy: true, wantRefusal: "no hourly copy", fill: func(p *backupPlace) {
 			p.add("a", p.own, 5)
 		}},
+		"a nightly backup, which has no copy": {hasNoCopy: true, named: "a", want: "a", fill: func(p *backupPlace) {
+			p.add("a", p.own, 5)
+		}},
 		"a plain archive with its copy": {isCopyPlain: true, want: "a", wantsPlain: true, fill: func(p *backupPlace) {
 			p.add("a", nil, 5)
 		}},
