@@ -159,6 +159,37 @@ var heirStories = map[string]func(c *club){
 		}
 		c.sync(1, 1)
 	},
+	"a sale behind a refused cancellation resells nothing after offers are switched off": func(c *club) {
+		allowOffers := func(on bool) {
+			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{Offers: &on}))
+		}
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		anns := c.orderFor("m1", ann)
+		c.offer(anns)
+		allowOffers(false)
+		c.pass(ann, "bob")
+		c.beforeFirstBatch(func() { // the order gets another version, and is still offered
+			c.ok(c.api.Withdraw(c.Context(), c.event("m1"), anns.Order, client.OfferRequest{}))
+			allowOffers(true)
+			c.offer(anns)
+			allowOffers(false)
+		}).syncWith(cli.ExitFailure, "Orders: 0 sold, 0 cancelled.")
+		c.sync(1, 1)
+	},
+	"a member who was given a seat has no standing place to pass on": func(c *club) {
+		c.sell("m1", "crowd", terrace(99))
+		c.offer(c.sell("m1", "fan", terrace(1)))
+		ann := c.sell("season", "ann", terrace(1))
+		c.syncWith(cli.ExitFailure, "could resell an offered ticket")
+		ann.Places[0].Seat = "A-1-1"
+		c.sellByHand(ann)
+		c.sync(0, 0)
+
+		c.pass(ann, "ann")
+		c.syncWith(cli.ExitFailure, "Orders: 0 sold, 1 cancelled.")
+		c.syncWith(cli.ExitFailure, "could resell an offered ticket")
+	},
 	"a sale that succeeds behind a refused cancellation is listed": func(c *club) {
 		ann := c.sell("season", "ann", terrace(1))
 		c.sync(1, 0)

@@ -49,10 +49,13 @@ func (s *sender) needsPlaceOf(sale, cancellation task) bool {
 
 // handOver sends cancellations together with their heirs' sales. A refused sale stays in the plan.
 func (s *sender) handOver(ctx context.Context, tasks []task) error {
+	// Offers stay open after the match's setting is switched off.
+	withdraws := s.match.Offers || slices.ContainsFunc(tasks, func(t task) bool { return isOffered(t.order) })
+
 	var operations []client.Operation
 	for _, t := range tasks {
 		operations = append(operations, s.cancelOperation(t))
-		if s.match.Offers { // if a new offer makes the cancellation fail, the sale must not resell the ticket
+		if withdraws { // if the cancellation fails, the sale must not resell the ticket
 			body := client.OrderOffer{Order: t.order.Order}
 			operations = append(operations, client.Operation{Op: client.OpWithdraw, Event: s.match.Event, Body: body})
 		}
@@ -71,7 +74,7 @@ func (s *sender) handOver(ctx context.Context, tasks []task) error {
 			return refused
 		}
 		isCancelled := s.noteCancellation(ctx, t, refused)
-		if !isCancelled && s.match.Offers && client.CodeOf(refused) == client.CodeVersionChanged {
+		if !isCancelled && withdraws && client.CodeOf(refused) == client.CodeVersionChanged {
 			s.report(t, "if its order %s was offered just now, this run may have withdrawn the offer", t.order.Order)
 		}
 

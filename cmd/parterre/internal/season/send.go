@@ -157,7 +157,16 @@ func (s *sender) addSpare(place string, count int64) {
 // order has freed, in this run or an earlier one. Such a sale adds no ticket to the area, so it needs no spare place.
 func (s *sender) inheritsStandingPlace(t task) bool {
 	source := s.source(t.ticket)
-	return t.Area != "" && source != nil && source.Area == t.Area
+	if t.Area == "" || source == nil {
+		return false
+	}
+
+	// The orders decide, since staff may have given the member another place than the season ticket has.
+	isInArea := func(p client.Place) bool { return p.Area == t.Area }
+	wasFreed := func(r client.RemovedPlace) bool { return isInArea(r.Place) && r.Why == "cancelled" && !r.Resold }
+	return slices.ContainsFunc(s.orders[source.Ticket], func(o *client.Order) bool {
+		return slices.ContainsFunc(o.Places, isInArea) || slices.ContainsFunc(o.Removed, wasFreed)
+	})
 }
 
 // couldResell reports whether a sale could end an offered ticket.
