@@ -2,6 +2,7 @@ package ctl
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -14,10 +15,13 @@ import (
 )
 
 const (
+	statePaused    = "paused"
 	stateCancelled = "cancelled"
 	// maxStateAttempts limits how often an event's state is sent while others change the event's settings.
 	maxStateAttempts = 10
 )
+
+var errCancelledEvents = errors.New("these events are cancelled, and their buyers may have been refunded")
 
 // stateConfig holds the settings of `parterre event state`.
 type stateConfig struct {
@@ -36,9 +40,13 @@ func newState(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// set checks all events before it changes any. It then stops at the first event that it cannot change.
+// set checks all events before it changes any, unless it pauses them. It stops at the first event that it cannot change.
 func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	state, events := args[0], args[1:]
+	if state == statePaused {
+		return c.pause(ctx, api, events, out)
+	}
+
 	versions, err := c.check(ctx, api, state, events)
 	if err != nil {
 		return fmt.Errorf("%w\nNo event was changed", err)
@@ -51,6 +59,27 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 		fmt.Fprintln(out, event, state)
 	}
 	return nil
+}
+
+// pause is the emergency stop, so a mistyped or cancelled event keeps no other event on sale.
+func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []string, out io.Writer) error {
+	var skipped error
+	for _, event := range events {
+		versions, err := c.check(ctx, api, statePaused, []string{event})
+		if errors.Is(err, errCancelledEvents) || client.CodeOf(err) == client.CodeUnknownEvent {
+			skipped = errors.Join(skipped, err)
+			continue
+		}
+		if err != nil {
+			return errors.Join(err, skipped)
+		}
+
+		if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
+			return errors.Join(fmt.Errorf("%s: %w", event, err), skipped)
+		}
+		fmt.Fprintln(out, event, statePaused)
+	}
+	return skipped
 }
 
 // check returns the version of each event's settings, or an error if an event must not get the state.
@@ -80,8 +109,9 @@ func (c *stateConfig) check(
 	}
 
 	if len(cancelled) > 0 {
-		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf("these events are cancelled, and their buyers may have been "+
-			"refunded: %s\nLeave them out, or add --revive if they take place after all", strings.Join(cancelled, " ")))
+		return nil, cli.Fail(cli.ExitFailure, fmt.Errorf(
+			"%w: %s\nLeave them out, or add --revive if they take place after all",
+			errCancelledEvents, strings.Join(cancelled, " ")))
 	}
 	return versions, nil
 }
