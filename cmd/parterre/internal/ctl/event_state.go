@@ -63,23 +63,27 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 
 // pause is the emergency stop, so a mistyped or cancelled event keeps no other event on sale.
 func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []string, out io.Writer) error {
-	var skipped error
+	var skipped []string // the reasons
 	for _, event := range events {
 		versions, err := c.check(ctx, api, statePaused, []string{event})
 		if errors.Is(err, errCancelledEvents) || client.CodeOf(err) == client.CodeUnknownEvent {
-			skipped = errors.Join(skipped, err)
+			skipped = append(skipped, err.Error())
 			continue
 		}
 		if err != nil {
-			return errors.Join(err, skipped)
+			return err
 		}
 
 		if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
-			return errors.Join(fmt.Errorf("%s: %w", event, err), skipped)
+			return fmt.Errorf("%s: %w", event, err)
 		}
 		fmt.Fprintln(out, event, statePaused)
 	}
-	return skipped
+
+	if len(skipped) > 0 {
+		return cli.Fail(cli.ExitFailure, errors.New(strings.Join(skipped, "\n")))
+	}
+	return nil
 }
 
 // check returns the version of each event's settings, or an error if an event must not get the state.
