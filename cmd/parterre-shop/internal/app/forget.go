@@ -43,12 +43,19 @@ func ForgetAnswers(ctx context.Context, db *store.Store, events *catalog.Catalog
 // repeatErasures erases the people whom a restore has brought back, before any job can write to them. A failure does
 // not keep the shop from selling, since the database is seldom a backup.
 func (c *Config) repeatErasures(ctx context.Context, db *store.Store) {
-	count, err := personaldata.Repeat(ctx, db)
-	switch {
-	case err != nil && ctx.Err() == nil:
-		c.Log.Error("if the database comes from a backup, erased people may be back", "error", err)
-	case count > 0:
+	lost, err := personaldata.Repeat(ctx, db)
+	if err != nil {
+		if ctx.Err() == nil {
+			c.Log.Error("if the database comes from a backup, erased people may be back", "error", err)
+		}
+		return
+	}
+
+	for _, file := range lost.Overtaken {
+		c.Log.Warn(personaldata.OvertakenAdvice, "file", file)
+	}
+	if len(lost.Due) > 0 {
 		c.Log.Warn("the database comes from a backup, so erasures were repeated: stop all shops, and run "+
-			"parterre-shop recover", "erasures", count)
+			"parterre-shop recover", "erasures", len(lost.Due))
 	}
 }

@@ -88,6 +88,15 @@ func TestRecoverRepeatsTheErasuresThatABackupLacks(t *testing.T) {
 	s.recovers("--yes", ".erasures: 0")
 }
 
+func TestRecoverNamesAnErasureThatItDoesNotRepeat(t *testing.T) {
+	s := eraseAndRestore(t)
+	e2e.Succeeds(t, s.db.ExecTx(`update purchases set created = created + 3600000`))
+
+	s.recovers(confirmRecovery, personaldata.OvertakenAdvice)
+	s.recovers("--yes", personaldata.OvertakenAdvice)
+	s.hasBuyers(1)
+}
+
 // Nothing else shows that such a database is a backup, so nobody is told to run recover.
 func TestAShopRepeatsLostErasuresWhenItStarts(t *testing.T) {
 	s := eraseAndRestore(t)

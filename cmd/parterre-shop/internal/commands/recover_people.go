@@ -10,17 +10,21 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/staffaccounts"
 )
 
-// planErasures prints how many erasures the database has lost. Any such erasure proves that it is a backup.
+// planErasures prints the erasures that the database has lost. A due erasure shows that the database is a backup.
 func (c *recovering) planErasures(ctx context.Context, db *store.Store) error {
 	lost, err := personaldata.LostErasures(ctx, db)
 	if err != nil {
 		return err
 	}
-	if len(lost) == 0 {
+
+	for _, file := range lost.Overtaken {
+		fmt.Fprintf(c.out, "%s: %s.\n", file, personaldata.OvertakenAdvice)
+	}
+	if len(lost.Due) == 0 {
 		return nil
 	}
 
-	fmt.Fprintf(c.out, "Erasures that the database has lost, and that --yes repeats: %d\n", len(lost))
+	fmt.Fprintf(c.out, "Erasures that the database has lost, and that --yes repeats: %d\n", len(lost.Due))
 	if c.isCurrent {
 		return errors.New(notCurrent)
 	}
@@ -33,11 +37,11 @@ func (c *recovering) repeatErasures(ctx context.Context, db *store.Store) error 
 		return nil
 	}
 
-	count, err := personaldata.Repeat(ctx, db)
+	lost, err := personaldata.Repeat(ctx, db)
 	if err != nil {
 		return fmt.Errorf("%w. Erased people may be back: run the same command again", err)
 	}
-	fmt.Fprintf(c.out, "Erasures repeated from %s: %d\n", personaldata.ErasuresFolder(db.Keys), count)
+	fmt.Fprintf(c.out, "Erasures repeated from %s: %d\n", personaldata.ErasuresFolder(db.Keys), len(lost.Due))
 	return nil
 }
 

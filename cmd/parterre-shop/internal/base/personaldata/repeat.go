@@ -26,6 +26,9 @@ import (
 const (
 	erasureVersion = 1
 	erasureSuffix  = ".json"
+
+	// unreadableAdvice is needed if root has erased beside a key file that the shop reads only through its group.
+	unreadableAdvice = "give the folder and its files to the shop's user with chown -R, or move the folder away"
 )
 
 // Erasure says which rows belong to an erased person. It has keyed hashes and IDs, and no name or address.
@@ -103,7 +106,7 @@ func readErasures(keys *store.Keys) (all []*Erasure, _ error) {
 		return nil, nil
 	}
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %s", err, unreadableAdvice)
 	}
 
 	for _, file := range files {
@@ -127,7 +130,7 @@ func readErasures(keys *store.Keys) (all []*Erasure, _ error) {
 func readErasure(path string) (*Erasure, error) {
 	text, err := os.ReadFile(path)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("%w: %s", err, unreadableAdvice)
 	}
 
 	e := &Erasure{}
@@ -141,40 +144,58 @@ func readErasure(path string) (*Erasure, error) {
 	return e, nil
 }
 
-// LostErasures returns the erasures that have a file, and that the database lacks. It changes nothing.
-func LostErasures(ctx context.Context, db *store.Store) (lost []*Erasure, _ error) {
+// Lost has the erasures that have a file, and that the database lacks.
+type Lost struct {
+	Due []*Erasure
+	// Overtaken are the files of the erasures that are older than a purchase in the database. No backup from before an
+	// erasure has such a purchase. So the erasure was made in a copy, or the person may have bought again since a restore.
+	Overtaken []string
+}
+
+// OvertakenAdvice tells the operator what to do with a file of [Lost.Overtaken].
+const OvertakenAdvice = "an erasure is not repeated, since the database has later purchases. If a restore has " +
+	"brought that person back, run parterre-shop erase again. Then delete the erasure's file"
+
+// LostErasures compares the erasures' files with the database. It changes nothing.
+func LostErasures(ctx context.Context, db *store.Store) (lost Lost, _ error) {
 	all, err := readErasures(db.Keys)
 	if err != nil {
-		return nil, fmt.Errorf("reading the erasures: %w", err)
+		return Lost{}, fmt.Errorf("reading the erasures: %w", err)
 	}
 
 	for _, e := range all {
-		var has bool
-		err := db.QueryRowContext(ctx, `select exists (select 1 from erasures where erasure = $1)`, e.ID).Scan(&has)
+		var has, isOvertaken bool
+		err := db.QueryRowContext(ctx, `select exists (select 1 from erasures where erasure = $1),
+			exists (select 1 from purchases where created > $2)`, e.ID, e.AtMillis).Scan(&has, &isOvertaken)
 		if err != nil {
-			return nil, err
+			return Lost{}, err
 		}
-		if !has {
-			lost = append(lost, e)
+
+		switch {
+		case has:
+		case isOvertaken:
+			lost.Overtaken = append(lost.Overtaken, e.path(db.Keys))
+		default:
+			lost.Due = append(lost.Due, e)
 		}
 	}
 	return lost, nil
 }
 
-// Repeat carries out the [LostErasures], and returns their number. Debts do not stop it: when the person was erased,
-// they were settled, or the operator had confirmed that they do not matter.
-func Repeat(ctx context.Context, db *store.Store) (count int, _ error) {
+// Repeat carries out the [LostErasures] that are due, and returns what was lost. Debts do not stop it: when the
+// person was erased, they were settled, or the operator had confirmed that they do not matter.
+func Repeat(ctx context.Context, db *store.Store) (Lost, error) {
 	lost, err := LostErasures(ctx, db)
 	if err != nil {
-		return 0, err
+		return Lost{}, err
 	}
 
-	for _, e := range lost {
+	for _, e := range lost.Due {
 		if err := e.repeat(ctx, db); err != nil {
-			return 0, fmt.Errorf("repeating the erasure %s: %w", e.ID, err)
+			return Lost{}, fmt.Errorf("repeating the erasure %s: %w", e.ID, err)
 		}
 	}
-	return len(lost), nil
+	return lost, nil
 }
 
 func (e *Erasure) repeat(ctx context.Context, db *store.Store) error {

@@ -39,8 +39,8 @@ func fillTwice(t *testing.T) (live, backup books) {
 
 func (b books) repeats(want int) {
 	b.t.Helper()
-	if count, err := personaldata.Repeat(b.t.Context(), b.Store); err != nil || count != want {
-		b.t.Fatalf("%d erasures are repeated, want %d: %v", count, want, err)
+	if lost, err := personaldata.Repeat(b.t.Context(), b.Store); err != nil || len(lost.Due) != want {
+		b.t.Fatalf("%d erasures are repeated, want %d: %v", len(lost.Due), want, err)
 	}
 }
 
@@ -82,6 +82,30 @@ func TestAnErasureIsNotRepeatedForAPersonWhoCameAfterTheRestore(t *testing.T) {
 	backup.repeats(1)
 	backup.buyer("AGAIN", "", "Dora", "dora@buyer.test")
 	backup.repeats(0)
+}
+
+// The file may also have been out of reach at the restore, as on another machine.
+func TestAnErasureInACopyIsNotRepeatedInADatabaseThatHasSoldSince(t *testing.T) {
+	live, copied := fillTwice(t)
+	e := copied.erase("anna@buyer.test").Erasure
+	succeeds(t, e.Keep(copied.Keys))
+	live.buyer("AGAIN", "", "Anna", "anna@buyer.test")
+	live.exec(`update purchases set created = $1 where purchase = 'AGAIN'`, e.AtMillis+1)
+
+	lost, err := personaldata.Repeat(t.Context(), live.Store)
+	succeeds(t, err)
+	live.has(`select purchase from people`, "AGAIN GIFT GIVER OWN TILL")
+	if len(lost.Overtaken) != 1 || lost.Overtaken[0] != live.keptFile() {
+		t.Errorf("the operator learns of %q", lost.Overtaken)
+	}
+}
+
+func TestAnUnreadableFolderOfErasuresIsNamedWithARemedy(t *testing.T) {
+	b, _ := fillTwice(t)
+	succeeds(t, os.MkdirAll(filepath.Join(personaldata.ErasuresFolder(b.Keys), "no-file.json"), 0o700))
+	if _, err := personaldata.Repeat(t.Context(), b.Store); err == nil || !strings.Contains(err.Error(), "chown") {
+		t.Errorf("got %v", err)
+	}
 }
 
 func TestAnErasuresFileNamesNobodyAndExpires(t *testing.T) {

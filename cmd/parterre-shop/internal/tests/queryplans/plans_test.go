@@ -28,6 +28,7 @@ var allowedScans = []allowedScan{
 	{`\w+`, ` rotated where |pragma_table_info`, "the keys are checked: sealed values only until there are fingerprints"},
 	{`invoices|purchases_created`, `\(select invoices from shop\)|max\((number|created)\)`, "only the last rows"},
 	{`purchases_created`, `order by created desc limit 50`, "the newest orders"},
+	{`purchases_created`, `from erasures where`, "stops at the first purchase after an erasure"},
 	{`purchases_by_sale`, `order by at desc limit`, "the newest orders; for a key of few events, only the index is read"},
 	{`purchases_by_sale`, `sold_at >= \$1 and reserved_until > 0`, "the comparison reads only its period"},
 	{`purchases_by_sale`, `^select backed_up = 0 and exists `, "stops at the first entry of the index"},
