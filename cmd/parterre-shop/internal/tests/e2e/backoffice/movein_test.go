@@ -26,7 +26,10 @@ type newHome struct {
 func openNewHome(t *testing.T) *newHome { return openHomeAt(t, shoptest.StartNode(t)) }
 
 func openHomeAt(t *testing.T, node string) *newHome {
-	h := e2e.OpenHouseAt(t, node, func(c *app.Config) { c.Zone = time.UTC })
+	h := e2e.OpenHouseAt(t, node, func(c *app.Config) {
+		c.Zone = time.UTC
+		c.Pauses.ListCache = 0 // else the house's first page caches the list of events, before the plays exist
+	})
 	for i, key := range []string{"a", "b", "c"} {
 		h.PutEvent(t, key, func(s *client.Settings) {
 			s.State = "draft" // as the guide advises
