@@ -36,13 +36,19 @@ func (s *Sale) spareAmong(
 	if err != nil {
 		return nil, err
 	}
+	return s.spareIn(ctx, places, labels)
+}
+
+// spareIn is like spareAmong, for an availability that was already read.
+func (s *Sale) spareIn(ctx context.Context, places *client.Availability, labels []string) (map[string]int64, error) {
 	if places.Offered == 0 {
 		return nil, nil
 	}
 
 	spare := map[string]int64{}
 	for _, label := range slices.Compact(slices.Sorted(slices.Values(labels))) {
-		for o, err := range s.Core.AllOrders(ctx, event, client.ListQuery{Offered: true, Seat: label, Limit: ordersPerPage}) {
+		query := client.ListQuery{Offered: true, Seat: label, Limit: ordersPerPage}
+		for o, err := range s.Core.AllOrders(ctx, places.Event, query) {
 			if err != nil {
 				return nil, err
 			}
@@ -108,8 +114,7 @@ func placeLabels(places []client.Place) (labels []string) {
 	return labels
 }
 
-// refuseOffered returns an [ImportRefusal] if the sale of a new hold could resell a ticket. A later offer does no harm:
-// a held seat has no ticket to offer, and an offer in an area frees a place of its own.
+// refuseOffered returns an [ImportRefusal] if the sale of a new hold could resell a ticket.
 func (s *Sale) refuseOffered(ctx context.Context, h *client.Hold) error {
 	labels := placeLabels(h.Places)
 	spare, err := s.spareAmong(ctx, h.Event, labels, client.MinRevision(h.Revision))
@@ -145,19 +150,20 @@ func (s *Sale) checkDroppable(ctx context.Context, l *Line, places []client.Plac
 }
 
 // findUnpaidResale returns why a line must not be confirmed, or nil. A confirmation takes the places of an expired hold
-// again, and by then another buyer may have bought and offered a seat for which nobody pays here.
+// again, and by then another buyer may have bought and offered a seat for which nobody pays here. In an area, even
+// a hold that has not expired gets an offered place, if other buyers have bought all fresh places meanwhile.
 func (s *Sale) findUnpaidResale(ctx context.Context, p *Purchase, l *Line) (*Refusal, error) {
 	unpaid, reason := l.Season.Dropped, client.CodeSeatUnavailable
 	if p.IsPaidBefore() {
 		unpaid, reason = l.Places, ReasonOffered
 	}
-	labels := placeLabels(slices.DeleteFunc(slices.Clone(unpaid), func(place client.Place) bool { return place.Area != "" }))
+	labels := placeLabels(unpaid)
 	if len(labels) == 0 || p.mayHaveTickets() {
 		return nil, nil
 	}
 
 	for _, part := range l.Parts() {
-		label, err := s.findResaleBy(ctx, part, labels)
+		label, err := s.findResaleBy(ctx, p, part, labels)
 		if err != nil {
 			return nil, err
 		}
@@ -171,16 +177,15 @@ func (s *Sale) findUnpaidResale(ctx context.Context, p *Purchase, l *Line) (*Ref
 	return nil, nil
 }
 
-// findResaleBy returns the first of some seats and tables that the confirmation of a hold would resell, or "".
-func (s *Sale) findResaleBy(ctx context.Context, part Part, labels []string) (string, error) {
-	spare, err := s.spareAmong(ctx, part.Event, labels)
+// findResaleBy returns the first of some labels at which the confirmation of a hold could resell a ticket, or "".
+func (s *Sale) findResaleBy(ctx context.Context, p *Purchase, part Part, labels []string) (string, error) {
+	offered, err := s.withoutFreshPlaces(ctx, p, part.Event, labels)
 	if isHopeless(err) { // the event has changed, and the confirmation says how
 		return "", nil
 	}
 	if err != nil {
 		return "", err
 	}
-	offered := slices.DeleteFunc(slices.Clone(labels), func(label string) bool { return spare[label] == 0 })
 	if len(offered) == 0 {
 		return "", nil
 	}
@@ -202,4 +207,34 @@ func (s *Sale) findResaleBy(ctx context.Context, part Part, labels []string) (st
 		}
 	}
 	return "", nil
+}
+
+// withoutFreshPlaces returns the labels that have offers at an event, and too few other places for a purchase.
+func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string, labels []string) ([]string, error) {
+	places, err := s.Core.Availability(ctx, event, client.Strong())
+	if err != nil {
+		return nil, err
+	}
+	spare, err := s.spareIn(ctx, places, labels)
+	if err != nil {
+		return nil, err
+	}
+
+	// An area's fresh places go to the holds that are confirmed first, so the held places of other buyers count, too.
+	gained := map[string]int64{}
+	for _, a := range places.Areas {
+		gained[a.Area] = a.Held
+	}
+	for _, l := range p.Lines {
+		if slices.Contains(l.Events(), event) {
+			for _, label := range placeLabels(singles(l.HeldPlaces())) {
+				gained[label]--
+			}
+		}
+	}
+
+	return slices.DeleteFunc(slices.Clone(labels), func(label string) bool {
+		left, hasOffer := spare[label]
+		return !hasOffer || left+gained[label] >= 0
+	}), nil
 }

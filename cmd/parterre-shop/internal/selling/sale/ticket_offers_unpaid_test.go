@@ -166,3 +166,117 @@ func TestADroppedSeatThatWasOfferedSinceIsNotSold(t *testing.T) {
 	c.IsUndone(client.CodeSeatUnavailable)
 	wantOneOffer(t, c.Core, event)
 }
+
+func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
+	floor := func(count int) client.Selection {
+		return client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: count, Type: "season"}}}
+	}
+
+	// The area has three places. The subscriber holds two, and the third is offered.
+	for _, rival := range []string{"stays away", "holds", "buys"} {
+		t.Run("a rival "+rival, func(t *testing.T) {
+			f, ctx := saletest.NewFair(t), t.Context()
+			core := f.Sale.Core
+			_, err := core.PutChart(ctx, "club", client.Drawing(
+				`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 3}]}`))
+			must(t, err)
+			for _, event := range []string{"club:a", "club:b"} {
+				_, err := core.PutEvent(ctx, event, client.Settings{
+					Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
+					TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
+				})
+				must(t, err)
+			}
+
+			p := &sale.Purchase{ID: "p", Event: "club:a"}
+			p.Request.Areas = floor(2).Areas
+			p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
+			c := f.Start(p)
+			must(t, c.EditCart(ctx, c.ID, sale.CartEdit{Remove: floor(1)}))
+			sellAndOffer(t, core, "club:b", client.SaleRequest{Selection: floor(1)})
+
+			switch rival {
+			case "holds":
+				_, err = core.Hold(ctx, "club:b", client.HoldRequest{Buyer: "rival", Selection: floor(1)})
+			case "buys":
+				_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floor(1)})
+			}
+			must(t, err)
+			wantOneOffer(t, core, "club:b")
+
+			c.Buys()
+			if rival == "buys" {
+				c.IsUndone(client.CodeSeatUnavailable)
+			} else {
+				f.Has(c, 2, 5000, 0, "")
+			}
+			wantOneOffer(t, core, "club:b")
+		})
+	}
+}
+
+func TestAnImportWhoseHoldHasExpiredTakesNoOfferedStandingPlace(t *testing.T) {
+	h := openNewHouse(t)
+	parking := func(count int64) client.SaleRequest {
+		return client.SaleRequest{
+			Selection: client.Selection{Areas: []client.AreaQuantity{{Area: "Parking", Quantity: int(count)}}},
+		}
+	}
+	places, err := h.Sale.Core.Availability(t.Context(), shoptest.Parking, client.Strong())
+	must(t, err)
+	others := &client.AllottedPlaces{Selection: parking(places.Total.Free - 1).Selection}
+	_, err = h.Sale.Core.PutAllotment(t.Context(), shoptest.Parking, "staff", client.AllotmentRequest{Add: others})
+	must(t, err)
+
+	h.patch(shoptest.Parking, client.Settings{HoldTTLSeconds: new(1)})
+	slow := h.NewShop(t, &pausingNetwork{pause: func() { sellAndOffer(t, h.Sale.Core, shoptest.Parking, parking(1)) }})
+	_, err = slow.Import(t.Context(), saletest.OldOrder("1", saletest.OldParking(900)))
+	want := sale.ImportRefusal{Event: shoptest.Parking, Reason: sale.ReasonOffered, Place: "Parking"}
+	if got, _ := errors.AsType[*sale.ImportRefusal](err); got == nil || *got != want {
+		t.Fatalf("the import gives %v, want %v", err, want)
+	}
+	wantOneOffer(t, h.Sale.Core, shoptest.Parking)
+}
+
+// A crash may come after the confirmation. The repeated step must not take its own order for a resale.
+func TestARepeatedConfirmationKeepsItsOrderBesideAnOffer(t *testing.T) {
+	h := openNewHouse(t)
+	network := &answerLosingNetwork{meanwhile: func() {
+		must(t, saletest.PatchEvent(t.Context(), h.Sale.Core, "a", client.Settings{Offers: new(true)}))
+		for o, err := range h.Sale.Core.AllOrders(t.Context(), "a", client.ListQuery{}) {
+			must(t, err)
+			_, err = h.Sale.Core.Offer(t.Context(), "a", o.Order, client.OfferRequest{})
+			must(t, err)
+		}
+		wantOneOffer(t, h.Sale.Core, "a")
+	}}
+
+	order := saletest.OldOrder("1", saletest.OldSeat("a", "A-1-1", 3333))
+	shop := h.NewShop(t, network)
+	poll.Until(t, func() error {
+		_, err := shop.Import(t.Context(), order)
+		if _, isRefused := errors.AsType[*sale.ImportRefusal](err); isRefused {
+			t.Fatal(err)
+		}
+		return err
+	})
+	wantOneOffer(t, h.Sale.Core, "a")
+}
+
+// answerLosingNetwork replaces the answer to the first confirmation with an error that no client retries by itself.
+type answerLosingNetwork struct {
+	meanwhile func()
+}
+
+func (n *answerLosingNetwork) RoundTrip(r *http.Request) (*http.Response, error) {
+	answer, err := http.DefaultTransport.RoundTrip(r)
+	if err != nil {
+		return nil, err
+	}
+	if n.meanwhile != nil && r.Method == http.MethodPost && strings.HasSuffix(r.URL.Path, "/orders") {
+		n.meanwhile()
+		n.meanwhile = nil
+		answer.StatusCode = http.StatusTeapot
+	}
+	return answer, nil
+}
