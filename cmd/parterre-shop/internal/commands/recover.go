@@ -26,7 +26,6 @@ type recovering struct {
 	*app.Settings
 	isConfirmed, isCurrent      bool
 	hasNoBackup, hasNewAccount  bool
-	asksIfInvoicing             bool
 	nextInvoices, givenUpEvents []string
 	skippedInvoices             uint16
 	out                         io.Writer
@@ -72,9 +71,6 @@ func NewRecover(std cli.Streams, secret func(string) string) *cobra.Command {
 		"the database comes from a backup: go on with this invoice number, above all that were sent (one for each prefix)")
 	f.Uint16Var(&c.skippedInvoices, "skip-invoices", 0,
 		"in place of --next-invoice: go on this `number` above the highest known invoice")
-	f.BoolVar(&c.asksIfInvoicing, "ask-if-invoicing", false,
-		"--skip-invoices is a guess of parterre setup: demand --next-invoice if the shop writes invoices")
-	_ = f.MarkHidden("ask-if-invoicing") // it was defined
 	f.StringSliceVar(&c.givenUpEvents, "give-up-events", nil,
 		"go on although customers lose tickets of these events, as when the cluster lacks them (keys, with commas)")
 	f.BoolVar(&c.hasNoBackup, "without-backup", false, "go on although the database is empty")
@@ -187,26 +183,6 @@ func (c *recovering) skipInvoices(ctx context.Context, r *recovery.Recovery) err
 	return nil
 }
 
-// refuseGuessedInvoices returns an error if a guess would decide the next number of a shop that writes invoices. A lost
-// server may have issued any number of them while its backup address was unreachable.
-func (c *recovering) refuseGuessedInvoices(ctx context.Context, r *recovery.Recovery) error {
-	if !c.asksIfInvoicing {
-		return nil
-	}
-
-	writesInvoices, err := r.WritesInvoices(ctx)
-	if err != nil {
-		return err
-	}
-	if !writesInvoices {
-		return nil
-	}
-	return fmt.Errorf("the lost server may have sent invoices that no backup has. Find the highest number in your sent "+
-		"mail,\nand add --next-invoice with a higher one (one for each prefix).\n"+
-		"If you are sure that it sent fewer than %d after the last restored sale, --next-invoice %s is enough",
-		c.skippedInvoices, strings.Join(r.Skips(), ","))
-}
-
 // checkCarts brings the open carts of a backup up to date, if the operator has said --yes.
 func (c *recovering) checkCarts(ctx context.Context, r *recovery.Recovery) error {
 	switch {
@@ -226,10 +202,6 @@ func (c *recovering) checkCarts(ctx context.Context, r *recovery.Recovery) error
 
 // obstacle returns what the operator has yet to say or to change.
 func (c *recovering) obstacle(ctx context.Context, r *recovery.Recovery) error {
-	if err := c.refuseGuessedInvoices(ctx, r); err != nil {
-		return err
-	}
-
 	const askNext = "--next-invoice with a number above all invoices that were sent, or 1 if there are none"
 	switch {
 	case c.isCurrent && r.IsDatabaseOlder():

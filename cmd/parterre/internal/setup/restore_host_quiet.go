@@ -118,9 +118,9 @@ func (r *restoreRun) printDataAge(sales string) {
 	fmt.Fprintln(r.out, "If that is older than you expect, answer no: a later backup address may have newer data.")
 
 	if r.copy.content.HasShop && r.skipsInvoices() {
-		fmt.Fprintf(r.out, "If the backups have invoices or a bank account, the restore will stop, and ask for "+
-			"--next-invoice with a number\nabove all that were sent. Otherwise it skips %s invoice numbers.\n",
-			skippedInvoices)
+		fmt.Fprintf(r.out, "Invoice numbers will continue %s above the highest restored one. If the shop may have issued "+
+			"that many\ninvoices since those sales, answer no, and add --next-invoice with a number above all that were "+
+			"sent.\n", skippedInvoices)
 	}
 }
 

@@ -21,9 +21,9 @@ import (
 // cluster that still runs, and has lost only the shop's host.
 
 const (
-	// skippedInvoices is how many invoice numbers a restored shop skips if no backup shows that it writes invoices: it
-	// may have just begun. For any other shop, the operator must name the next number.
-	skippedInvoices = "100"
+	// skippedInvoices is how many invoice numbers the restored shop skips, so that it uses none twice. A lost server
+	// may have sold for days while its backup address was unreachable. A gap does no harm, since the shop records it.
+	skippedInvoices = "10000"
 	// postgresDump is where the copy's database is put if the shop uses PostgreSQL. It is not loaded, since PostgreSQL
 	// may have outlived the server.
 	postgresDump = server.ShopData + "/restored.backup"
@@ -147,7 +147,7 @@ func (r *restoreRun) recoverShop(ctx context.Context) error {
 
 	var flags []string
 	if r.skipsInvoices() {
-		flags = []string{"--skip-invoices=" + skippedInvoices, "--ask-if-invoicing"}
+		flags = []string{"--skip-invoices=" + skippedInvoices}
 	}
 	isPostgres := server.Exists(postgresDump)
 	// --without-backup lets the recovery accept an empty database. That is right for the copy's own database, since the
@@ -171,7 +171,7 @@ func (r *restoreRun) recoverShop(ctx context.Context) error {
 	return os.RemoveAll(postgresDump)
 }
 
-// skipsInvoices reports whether the next invoice number is unknown. Survivors know the last invoice.
+// skipsInvoices reports whether the restore has to guess the next invoice number. Survivors know the last invoice.
 func (r *restoreRun) skipsInvoices() bool {
 	return len(r.recovery.NextInvoices) == 0 && !r.progress.Joins
 }

@@ -126,7 +126,7 @@ func TestARestoreSaysHowManyInvoiceNumbersItSkipsBeforeItAsks(t *testing.T) {
 		r.recovery.NextInvoices = c.nextInvoices
 
 		r.printDataAge("Sales up to noon")
-		hasAdvice := strings.Contains(out.String(), "skips 100 invoice") && strings.Contains(out.String(), "--next-invoice")
+		hasAdvice := strings.Contains(out.String(), "continue 10000 above") && strings.Contains(out.String(), "--next-invoice")
 		if hasAdvice != c.wantsAdvice {
 			t.Errorf("%s: %q", c.name, &out)
 		}

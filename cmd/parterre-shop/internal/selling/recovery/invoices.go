@@ -53,20 +53,6 @@ func (r *Recovery) SkipAhead(ctx context.Context, distance int64) (err error) {
 	return err
 }
 
-// WritesInvoices reports whether database or cluster know an invoice, or the shop has a bank account to put on one.
-func (r *Recovery) WritesInvoices(ctx context.Context) (writes bool, _ error) {
-	account, err := r.sale.Account(ctx)
-	if err != nil {
-		return false, err
-	}
-	if account != nil || len(r.Invoices) > 0 || r.lastInvoice.Number > 0 {
-		return true, nil
-	}
-
-	err = r.sale.Store.QueryRowContext(ctx, `select coalesce(max(number), 0) > 0 from invoices`).Scan(&writes)
-	return writes, err
-}
-
 // Skips returns the numbers at which the numbering will continue, as they will be printed on invoices.
 // [Recovery.SkipTo] and [Recovery.SkipAhead] set them.
 func (r *Recovery) Skips() []string { return r.skips }

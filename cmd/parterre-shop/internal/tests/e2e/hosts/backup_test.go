@@ -48,7 +48,7 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 		}
 
 		command := s.backupCommands("Replace a lost server", address)[0]
-		restore := answering(key, "yes") + command + " --next-invoice 100" // the shop has a bank account
+		restore := answering(key, "yes") + command
 		other, err := agekey.Generate()
 		e2e.Succeeds(t, err)
 		s.prepare(fresh)
@@ -65,7 +65,7 @@ func TestALostServerComesBackWithItsLaterSales(t *testing.T) {
 		fresh.KillAfter("enable --now parterre-shop.service", restore+" >/tmp/printed")
 		out := fresh.Run("cat /tmp/printed; " + restore)
 		t.Log(out)
-		e2e.HasAll(t, "the restore", out, "from the cluster: 4", "Next invoice: 100", "Restored "+shopURL, "relay rejoin",
+		e2e.HasAll(t, "the restore", out, "from the cluster: 4", "Next invoice: 10000", "Restored "+shopURL, "relay rejoin",
 			"parterre-shop setup "+shopURL)
 		s.useNode(fresh)
 		s.keeps(buyers...)

@@ -47,7 +47,7 @@ func TestAServerThatIsDestroyedInMidSaleLosesTenSeconds(t *testing.T) {
 		h.Replace()
 
 		out := h.Run(answering(key, "yes") + s.backupCommands("Replace a lost server", address)[0])
-		e2e.HasAll(t, "the restore", out, "Next invoice: 100") // although such a copy has no bank account
+		e2e.HasAll(t, "the restore", out, "Next invoice: 10000") // although such a copy has no bank account
 		s.awaitShop()
 		items, lost, oldest := s.staffPage("/staff/money"), 0, time.Duration(0)
 		for b, at := range boughtAt {
