@@ -279,7 +279,7 @@ func (c *recovering) printPlan(r *recovery.Recovery) {
 		list("Events that lost a change of date, seating plan or cancellation (see the manual)", r.OlderEvents)
 		fmt.Fprintln(c.out, "  API keys that were revoked since the cluster's backup work again: revoke them again.")
 		fmt.Fprintln(c.out, "  Lost since then: check-ins, and changes of prices and allotments.")
-		fmt.Fprintln(c.out, "  If fans resell tickets: offers withdrawn since then are open. Withdraw them again.")
+		fmt.Fprintln(c.out, "  If fans resell tickets: withdraw the open offers after this recovery. Their events wait for that.")
 	}
 	for _, loss := range r.Losses {
 		fmt.Fprintf(c.out, "The event %s %s. Tickets at stake: %d\n", loss.Event, loss.Why, loss.Tickets)

@@ -315,7 +315,7 @@ func TestRecoverNoticesAMissingEventWithoutTheFeedsPositions(t *testing.T) {
 	for _, flags := range []string{"", confirmRecovery} {
 		s.refuses(flags, shoptest.Event+" is missing in the cluster. Tickets at stake: 2")
 	}
-	s.recovers(confirmRecovery+giveUpOpening, "customers have lost: 2", "Withdraw them again")
+	s.recovers(confirmRecovery+giveUpOpening, "customers have lost: 2", "withdraw the open offers")
 	s.recovers("", nothingToRecover)
 }
 
