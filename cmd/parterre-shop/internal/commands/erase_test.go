@@ -55,7 +55,7 @@ func TestErasingSaysThatARestoreUndoesItIfItCannotBeNoted(t *testing.T) {
 // eraseAndRestore erases the shop's only buyer, and then gives the commands a backup that has her.
 func eraseAndRestore(t *testing.T) *stoppedShop {
 	if storetest.OnPostgres() {
-		t.Skip("the backup is used as a file of SQLite")
+		t.Skip("the backup is used as a file of SQLite, on which make test runs it")
 	}
 	s, backup := stopAfterASale(t), filepath.Join(t.TempDir(), "backup")
 	commandSays(t, cli.ExitOK, "wrote and checked", "backup", backup, "--database", s.Database)
