@@ -33,7 +33,8 @@ func (m *Map) checkOffersBeforeSale(d *decision, next *Config) Code {
 
 	return d.refuse(CodeInUse, fmt.Sprintf("Tickets that were offered for resale before a restore: %d. "+
 		"Their owners may have withdrawn them. Repeat any lost resales, and then withdraw these offers, "+
-		`as with "parterre order withdraw EVENT --all". The owners can then offer them again.`, inDoubt))
+		`as with "parterre order withdraw EVENT --all". `+
+		`After "parterre event offers on EVENT", the owners can offer them again.`, inDoubt))
 }
 
 // checkOffersBeforeRetake refuses a late payment that would resell an offer in doubt. The pause does not stop a late

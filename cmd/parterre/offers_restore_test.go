@@ -52,7 +52,8 @@ func TestARestoreThatLosesAWithdrawalCostsTheSellerNoSeat(t *testing.T) {
 	}
 	x.startFrom(successor)
 
-	x.ends("event state on_sale derby", cli.ExitFailure, "before a restore: 1.", "order withdraw EVENT --all")
+	x.ends("event state on_sale derby", cli.ExitFailure, "before a restore: 1.", "order withdraw EVENT --all",
+		"event offers on EVENT")
 	x.wantNoSale("A-1-1", client.CodeNotOnSale)
 
 	x.prints("order withdraw derby --all", "Offers withdrawn: 1.")
@@ -80,6 +81,6 @@ func TestARecoveryWithoutPausePausesOnlyTheEventsWithOffers(t *testing.T) {
 	x.startFrom(successor)
 
 	x.wantNoSale("A-1-1", client.CodeNotOnSale)
-	x.ends("event state on_sale derby", cli.ExitFailure, "before a restore: 1.")
+	x.ends("event state on_sale derby friendly", cli.ExitFailure, "before a restore: 1.", "were not tried: friendly")
 	x.ok(x.api.Sell(t.Context(), "friendly", client.SaleRequest{Seats: []string{"A-1-1"}}))
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,6 +22,8 @@ const (
 	maxStateAttempts = 10
 )
 
+var states = []string{"on_sale", statePaused, "draft", "closed", stateCancelled}
+
 var errCancelledEvents = errors.New("these events are cancelled, and their buyers may have been refunded")
 
 // stateConfig holds the settings of `parterre event state`.
@@ -34,6 +37,8 @@ func newState(std cli.Streams) *cobra.Command {
 	c := &stateConfig{}
 	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
 		cobra.MinimumNArgs(2), c.set)
+	cmd.Long = "Put events on sale (on_sale), or pause them (paused). The other states are draft, closed and cancelled.\n" +
+		"cancelled ends all holds at once, and refunds nobody."
 	cmd.Flags().BoolVar(&c.revive, "revive", false,
 		"also change cancelled events, although their buyers may have been refunded")
 	c.Register(cmd.Flags(), 5*time.Minute, "give up after this long")
@@ -43,6 +48,9 @@ func newState(std cli.Streams) *cobra.Command {
 // set checks all events before it changes any, unless it pauses them. It stops at the first event that it cannot change.
 func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	state, events := args[0], args[1:]
+	if !slices.Contains(states, state) {
+		return cli.Fail(cli.ExitFailure, fmt.Errorf("%q is no state: begin with one of %s", state, strings.Join(states, ", ")))
+	}
 	if state == statePaused {
 		return c.pause(ctx, api, events, out)
 	}
@@ -52,19 +60,27 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 		return fmt.Errorf("%w\nNo event was changed", err)
 	}
 
-	for _, event := range events {
+	for i, event := range events {
 		if err := c.setOne(ctx, api, state, event, versions[event]); err != nil {
-			return fmt.Errorf("%s: %w", event, err)
+			return stoppedAt(events[i:], err)
 		}
 		fmt.Fprintln(out, event, state)
 	}
 	return nil
 }
 
+// stoppedAt returns the error for the first of the remaining events, and names the others.
+func stoppedAt(remaining []string, err error) error {
+	if len(remaining) == 1 {
+		return fmt.Errorf("%s: %w", remaining[0], err)
+	}
+	return fmt.Errorf("%s: %w\nThese events were not tried: %s", remaining[0], err, strings.Join(remaining[1:], " "))
+}
+
 // pause is the emergency stop, so a mistyped or cancelled event keeps no other event on sale.
 func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []string, out io.Writer) error {
 	var skipped []string // the reasons
-	for _, event := range events {
+	for i, event := range events {
 		versions, err := c.check(ctx, api, statePaused, []string{event})
 		if errors.Is(err, errCancelledEvents) || client.CodeOf(err) == client.CodeUnknownEvent {
 			skipped = append(skipped, err.Error())
@@ -75,7 +91,7 @@ func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []st
 		}
 
 		if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
-			return fmt.Errorf("%s: %w", event, err)
+			return stoppedAt(events[i:], err)
 		}
 		fmt.Fprintln(out, event, statePaused)
 	}

@@ -139,7 +139,7 @@ func (c *keyConfig) make(ctx context.Context, api *client.Client, args []string,
 	// The cluster refuses any change of a join key, so no flags would help.
 	if old != nil && !c.dropLimits && !slices.Contains(old.Roles, access.RoleJoin) {
 		if omitted := omittedLimits(old, &c.key); len(omitted) > 0 {
-			return cli.Fail(cli.ExitFailure, fmt.Errorf("the key %s exists, and would lose these settings:\n  %s\n"+
+			return cli.Fail(cli.ExitFailure, fmt.Errorf("the key %s exists, and would lose these limits:\n  %s\n"+
 				"Nothing was changed. Repeat them, or add --drop-limits to remove them", args[0], strings.Join(omitted, " ")))
 		}
 	}

@@ -197,8 +197,8 @@ func (r *run) syncMatch(ctx context.Context, key string, next *checkpoint) error
 	}
 	next.Matches[key] = reached
 	for _, t := range p.withheld {
-		fmt.Fprintf(r.Out, "%s: %s: gets no order, since an earlier ticket for this match was offered, resold, "+
-			"cancelled or passed on\n", key, t)
+		fmt.Fprintf(r.Out, "%s: %s: gets no order, since an earlier ticket for this match is on offer, or was "+
+			"resold, cancelled or passed on\n", key, t)
 	}
 	r.result.Withheld += len(p.withheld)
 	r.result.Synced++

@@ -211,7 +211,8 @@ func (c *restoreConfig) foundPaused(
 // lostChangesAdvice must come before any command that puts events on sale, since operators follow the output in order.
 const lostChangesAdvice = "If you have a relay, run `parterre-relay rejoin` before you start it.\n" +
 	"If fans resell tickets, their last withdrawals may be lost. So an event with open offers stays off sale until\n" +
-	"you have withdrawn them. Repeat its lost sales first, and then run `parterre order withdraw EVENT --all`."
+	"you have withdrawn them. Repeat its lost sales first, and then run `parterre order withdraw EVENT --all`.\n" +
+	"`parterre event offers on EVENT` then lets the fans offer their tickets again."
 
 // printHowToSellAgain prints the steps that are due before the sale reopens, and then the command that reopens it.
 func printHowToSellAgain(out io.Writer, paused []string) error {
@@ -350,7 +351,7 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 	case "csv":
 		w := csv.NewWriter(out)
 		// w.Error reports a failure.
-		_ = w.Write([]string{"at", "type", "event", "order", "buyer", "reference", "price", "fees", "places"})
+		_ = w.Write([]string{"at", "type", "event", "order", "buyer", "reference", "price", "fees", "places", "resold"})
 		for i := range l.changes {
 			c := sellerAsOrder(l.changes[i])
 			c.Buyer = ctl.NoFormula(c.Buyer)
@@ -362,7 +363,7 @@ func (l *laterOrders) print(out io.Writer, format string) error {
 	}
 
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "TIME\tWHAT\tEVENT\tORDER\tBUYER\tREFERENCE\tPRICE\tFEES\tPLACES")
+	fmt.Fprintln(table, "TIME\tWHAT\tEVENT\tORDER\tBUYER\tREFERENCE\tPRICE\tFEES\tPLACES\tRESOLD")
 	for i := range l.changes {
 		c := sellerAsOrder(l.changes[i])
 		fmt.Fprintln(table, strings.Join(laterOrderRow(&c), "\t"))
@@ -403,8 +404,13 @@ func laterOrderRow(c *client.Change) []string {
 		fees += fee.Amount
 	}
 
+	resold := ""
+	if c.Resold {
+		resold = "true"
+	}
+
 	return []string{
 		c.At.UTC().Format(time.RFC3339Nano), c.Type, c.Event, c.Order, c.Buyer, c.Reference,
-		strconv.FormatInt(price, 10), strconv.FormatInt(fees, 10), strings.Join(places, " "),
+		strconv.FormatInt(price, 10), strconv.FormatInt(fees, 10), strings.Join(places, " "), resold,
 	}
 }

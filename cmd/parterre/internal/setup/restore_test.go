@@ -50,7 +50,9 @@ func TestLaterOrdersCountASellersRefundAtTheResale(t *testing.T) {
 	if err := later.print(&out, "csv"); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"offer.made,,o,'=ann,pay,0,", "offer.withdrawn,,o,'=ann,pay,0,", "cancelled,,o,,,-4500,"} {
+	for _, want := range []string{
+		"offer.made,,o,'=ann,pay,0,", "offer.withdrawn,,o,'=ann,pay,0,", "cancelled,,o,,,-4500,0,A-1:held,true\n",
+	} {
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("no line has %q:\n%s", want, &out)
 		}
