@@ -128,9 +128,10 @@ func (a *Analytics) isPaidInTest(ctx context.Context, tx *sql.Tx, c *client.Chan
 		return false, nil
 	}
 
+	// The buyer of a season, or of a line that has joined a cart, is not the purchase's ID. Its reference is.
 	err = tx.QueryRowContext(ctx, `select exists (select 1 from purchases p cross join purchases paid
-		where p.purchase = $1 and paid.purchase in (p.purchase, p.payer) and paid.payment like $2)`,
-		c.Buyer, a.TestPayments+"%").Scan(&isTest)
+		where p.purchase in ($1, $2) and paid.purchase in (p.purchase, p.payer) and paid.payment like $3)`,
+		c.Buyer, c.Reference, a.TestPayments+"%").Scan(&isTest)
 	return isTest, err
 }
 

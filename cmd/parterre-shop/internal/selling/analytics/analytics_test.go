@@ -84,6 +84,22 @@ func newChange(kind string, at time.Time) client.Change {
 	}
 }
 
+func TestServicesHearNothingOfASeasonWithATestPayment(t *testing.T) {
+	a, s := open(t)
+	a.TestPayments = "cs_test_"
+	err := a.Store.ExecTx(`insert into purchases (purchase, step, created, event, request, payment)
+		values ('anna', 'done', 0, 'tour:opening', '{}', 'cs_test_1')`)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	season := newChange(client.ChangeOrderConfirmed, time.Now())
+	season.Buyer = "anna/season"
+	if left := a.follow(t, season); left != 0 || len(s.got) != 0 {
+		t.Errorf("%d are left, and came %v", left, s.got)
+	}
+}
+
 func TestServicesHearWhatWasSoldAndNotToWhom(t *testing.T) {
 	a, s := open(t)
 	at := time.Now().Add(-time.Hour).Truncate(time.Millisecond)
