@@ -40,7 +40,8 @@ func (r *reading) noteDays(file *bankfile.File) error {
 	return nil
 }
 
-// coveredDays returns the days up to today for which a file has the bookings of an account.
+// coveredDays returns the days up to today for which a file has the bookings of an account. An interim file lacks
+// the rest of today, which the next file may not repeat.
 func coveredDays(file *bankfile.File, iban string, today time.Time) (days []string) {
 	var periods []bankfile.Period
 	for i := range file.Statements {
@@ -50,7 +51,10 @@ func coveredDays(file *bankfile.File, iban string, today time.Time) (days []stri
 
 	for ago := range maxCoveredDays {
 		day := today.AddDate(0, 0, -ago)
-		if slices.ContainsFunc(periods, func(p bankfile.Period) bool { return !day.Before(p.First) && !day.After(p.Last) }) {
+		covers := func(p bankfile.Period) bool {
+			return !day.Before(p.First) && !day.After(p.Last) && (ago > 0 || !p.IsInterim)
+		}
+		if slices.ContainsFunc(periods, covers) {
 			days = append(days, day.Format(time.DateOnly))
 		}
 	}

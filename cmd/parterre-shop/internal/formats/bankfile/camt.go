@@ -158,6 +158,6 @@ func (c *camtStatement) check(s *Statement) {
 	}
 
 	if c.format != "camt.054" {
-		s.coverBalances(c.accountName(), opened, closed, c.firstRow)
+		s.coverBalances(c.accountName(), opened, closed, c.firstRow, c.format == "camt.052")
 	}
 }

@@ -151,7 +151,7 @@ func (f *File) readMessage(fields []*field, s *Statement) error {
 		s.doubtFrom(firstRow, fields[0].line)
 	default:
 		s.setEnds(firstRow, m.balances[0], m.balances[1])
-		s.coverBalances(m.account, m.days[0], m.days[1], firstRow)
+		s.coverBalances(m.account, m.days[0], m.days[1], firstRow, false)
 	}
 	return nil
 }

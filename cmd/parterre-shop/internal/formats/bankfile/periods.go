@@ -5,10 +5,11 @@ import (
 	"time"
 )
 
-// Period is a range of days for which a statement lists the bookings of an account. Its last day may be incomplete.
+// Period is a range of days for which a statement lists the bookings of an account.
 type Period struct {
 	Account     string    // as in [Row]; never empty
 	First, Last time.Time // at midnight in UTC
+	IsInterim   bool      // the bank makes such a file at any time, so it may lack later bookings of that day
 }
 
 // IsOf reports whether the period's account is the one with an IBAN.
@@ -17,7 +18,7 @@ func (p *Period) IsOf(number string) bool { return (&Row{Account: p.Account}).Is
 // coverBalances adds the period between the days of two balances, whose rows begin at firstRow. A zero day is unknown.
 // Many banks date the opening balance on the last day of the previous statement, so that day counts only if it has a
 // row or the closing balance.
-func (s *Statement) coverBalances(account string, opened, closed time.Time, firstRow int) {
+func (s *Statement) coverBalances(account string, opened, closed time.Time, firstRow int, isInterim bool) {
 	if account == "" || closed.IsZero() {
 		return
 	}
@@ -30,7 +31,7 @@ func (s *Statement) coverBalances(account string, opened, closed time.Time, firs
 			first = opened.AddDate(0, 0, 1)
 		}
 	}
-	s.Periods = append(s.Periods, Period{Account: account, First: first, Last: closed})
+	s.Periods = append(s.Periods, Period{Account: account, First: first, Last: closed, IsInterim: isInterim})
 }
 
 // coverRows adds the period from the first to the last booking of each account, for the formats that need no balances.
@@ -47,7 +48,7 @@ func (s *Statement) coverRows() {
 		switch {
 		case !has:
 			indexes[r.Account] = len(s.Periods)
-			s.Periods = append(s.Periods, Period{Account: r.Account, First: r.Day, Last: r.Day})
+			s.Periods = append(s.Periods, Period{Account: r.Account, First: r.Day, Last: r.Day, IsInterim: true})
 		case r.Day.Before(s.Periods[at].First):
 			s.Periods[at].First = r.Day
 		case r.Day.After(s.Periods[at].Last):
