@@ -98,8 +98,8 @@ var advices = map[string]advice{
 	sale.CaseMissing: {
 		"Sums that are missing",
 		"Less was paid than the order costs, as after a change to dearer seats or a refund in the provider’s dashboard. " +
-			"An invoice may also be overdue, or the bank has taken its payment back. For an invoice, import the " +
-			"bank’s latest statement first. Ask the customer for the rest, cancel tickets, or waive it.",
+			"An invoice may also be overdue, or the bank has taken its payment back. For an invoice, first import the " +
+			"bank’s statements of all days since its date. Ask the customer for the rest, cancel tickets, or waive it.",
 		"Waive it",
 	},
 	sale.CaseGiveBack: {

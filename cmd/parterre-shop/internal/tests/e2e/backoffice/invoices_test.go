@@ -84,7 +84,7 @@ func TestInvoices(t *testing.T) {
 		o.MailSays(c, "Reminder for invoice 3", "Please transfer CHF 12.50")
 		o.Ages(c, 7)
 		o.Open("/staff/money")
-		o.Sees("Sums that are missing (1)").Sees("latest statement first")
+		o.Sees("Sums that are missing (1)").Sees("statements of all days")
 		o.Open("/staff/orders/" + c.Purchase)
 		o.Reads("25 tickets", "It is overdue")
 		o.Fill("Payment method", "Cash")
