@@ -1,6 +1,7 @@
 package recovery_test
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -219,5 +220,37 @@ func TestStaffHearOfLostReservationsThoughTheBackupHasNone(t *testing.T) {
 			}
 			d.reads("1", `select count(*) from money_cases where detail like 'Reservations %'`)
 		})
+	}
+}
+
+// The backup has each sale after another of its calls. All of them then end, so their customers have printed tickets.
+func TestStaffHearOfNewCodesThoughTheBackupHasTheSaleUnderWay(t *testing.T) {
+	d, ctx := newDisaster(t), t.Context()
+	d.backUpCluster()
+	var callers []*saletest.Counter
+	for n, isKilled := 1, true; isKilled; n++ {
+		c := d.reserves(fmt.Sprint("p", n), 2)
+		callers = append(callers, c)
+		isKilled = d.killed(n, func(s *sale.Sale) error {
+			return s.CheckoutFor(ctx, c.Now(), sale.Person{Name: "Rita"}, saletest.Cash(c.Now()), saletest.ByOlga)
+		})
+	}
+	d.storm().Copy()
+	d.backUpDatabase()
+	printed := map[string]sale.Ticket{}
+	for _, c := range callers {
+		d.Finish(t, c.ID)
+		printed[c.ID] = d.TicketsOf(t, c.ID)[0]
+	}
+
+	d.restoreDatabase()
+	d.restoreCluster()
+	d.recover(recovery.ErrOlderCluster, "1")
+	for _, c := range callers {
+		if d.isValid(printed[c.ID]) {
+			t.Fatalf("the test needs new codes for %s", c.ID)
+		}
+		d.Has(c, 2, 0, 0, "restored 10000")
+		d.reads("1", `select count(*) from money_cases where purchase = $1 and detail like '%new codes%'`, c.ID)
 	}
 }

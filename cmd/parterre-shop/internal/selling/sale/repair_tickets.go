@@ -108,6 +108,9 @@ func (r *ticketRepair) writeOwner(ctx context.Context, p *Purchase, buyer Person
 }
 
 // notifyOwner returns the function that tells the owner of tickets that they have new codes, or are lost.
+//
+// An unsold row may come from a backup, and its buyer may have got the old tickets afterwards. Its first settling mails
+// the new tickets, but tells nobody if the buyer has no address. So such a row needs the case for staff, too.
 func (r *ticketRepair) notifyOwner(p *Purchase, buyer Person) func(*sql.Tx) error {
 	// The mail's name has no ticket, so an owner of several tickets gets each mail once.
 	mail := func(template string) func(*sql.Tx) error {
@@ -116,23 +119,26 @@ func (r *ticketRepair) notifyOwner(p *Purchase, buyer Person) func(*sql.Tx) erro
 		}
 	}
 
+	isSold := p.SoldAt != 0
 	var writes []func(*sql.Tx) error
 	for _, t := range r.Tickets {
 		newName := r.NewNames[t.Name]
-		isOwn := t.Owner == p.ID && p.SoldAt != 0
+		isOwn := t.Owner == p.ID
 		hasChanged := t.IsLost && newName != t.Name
 		if !isOwn || !hasChanged {
 			continue
 		}
 
 		switch {
+		case !isSold && (newName == "" || p.Reason != ""):
+			// The sale lacks a place, or is failing. Its further steps decide what the buyer gets.
 		case newName == "": // it could not be issued again
 			writes = append(writes, mail(MailLost))
 		case p.HidesCodes() || r.kinds[r.Event] != "":
 			// The old barcode was never shown, or is of a gift card or donation.
 		case buyer.Mail == "":
 			writes = append(writes, r.openCase(p, "tickets", whyNoAddress))
-		default:
+		case isSold:
 			writes = append(writes, mail(MailReplaced))
 		}
 	}
