@@ -40,8 +40,8 @@ func (r *reading) noteDays(file *bankfile.File) error {
 	return nil
 }
 
-// coveredDays returns the days up to today for which a file has the bookings of an account. An interim file lacks
-// the rest of today, which the next file may not repeat.
+// coveredDays returns the days up to today for which a file has the bookings of an account. An interim file may
+// have been made during its last day, or today. It then lacks the rest of that day, which the next file may not repeat.
 func coveredDays(file *bankfile.File, iban string, today time.Time) (days []string) {
 	var periods []bankfile.Period
 	for i := range file.Statements {
@@ -52,7 +52,8 @@ func coveredDays(file *bankfile.File, iban string, today time.Time) (days []stri
 	for ago := range maxCoveredDays {
 		day := today.AddDate(0, 0, -ago)
 		covers := func(p bankfile.Period) bool {
-			return !day.Before(p.First) && !day.After(p.Last) && (ago > 0 || !p.IsInterim)
+			mayBePartial := p.IsInterim && (ago == 0 || day.Equal(p.Last))
+			return !day.Before(p.First) && !day.After(p.Last) && !mayBePartial
 		}
 		if slices.ContainsFunc(periods, covers) {
 			days = append(days, day.Format(time.DateOnly))

@@ -3,11 +3,12 @@ package bankimport
 import (
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/formats/bankfile"
 )
 
-func TestOnlyAFinalStatementCoversTheDayOfItsImport(t *testing.T) {
+func TestOnlyAFinalStatementCoversItsLastDay(t *testing.T) {
 	const account = `<Acct><Id><IBAN>` + ownIBAN + `</IBAN></Id></Acct>`
 	balance := func(kind, day string) string {
 		return `<Bal><Tp><CdOrPrtry><Cd>` + kind + `</Cd></CdOrPrtry></Tp><Amt Ccy="CHF">0</Amt>` +
@@ -26,8 +27,10 @@ func TestOnlyAFinalStatementCoversTheDayOfItsImport(t *testing.T) {
 			t.Fatal(name, err)
 		}
 
-		if got := strings.Join(coveredDays(file, ownIBAN, today), " "); got != c.want {
-			t.Errorf("%s covers %q, want %q", name, got, c.want)
+		for _, imported := range []time.Time{today, today.AddDate(0, 0, 1)} {
+			if got := strings.Join(coveredDays(file, ownIBAN, imported), " "); got != c.want {
+				t.Errorf("%s, imported on %s, covers %q, want %q", name, imported.Format(time.DateOnly), got, c.want)
+			}
 		}
 	}
 }

@@ -127,5 +127,5 @@ func TestAnOldListDoesNotBookWhatALaterFileHasBooked(t *testing.T) {
 func TestTheBankPageSaysWhenUnpaidInvoicesAreCancelled(t *testing.T) {
 	o := e2e.OpenOffice(t)
 	o.Open("/staff/bank")
-	o.Reads("3 working days after their due date", "a later import cancels nothing")
+	o.Reads("3 working days after its due date", "cover all its days", "a later import cancels nothing")
 }
