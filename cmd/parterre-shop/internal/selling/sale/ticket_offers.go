@@ -219,11 +219,24 @@ func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string
 	if err != nil {
 		return nil, err
 	}
+	if len(spare) == 0 {
+		return nil, nil
+	}
 
 	// An area's fresh places go to the holds that are confirmed first, so the held places of other buyers count, too.
+	// The held places of allotments do not, and no answer tells in which areas they are.
+	all, err := s.Core.Allotments(ctx, event, client.Strong())
+	if err != nil {
+		return nil, err
+	}
+	var heldInAllotments int64
+	for _, allotment := range all.Allotments {
+		heldInAllotments += int64(allotment.Held)
+	}
+
 	gained := map[string]int64{}
 	for _, a := range places.Areas {
-		gained[a.Area] = a.Held
+		gained[a.Area] = max(0, a.Held-heldInAllotments)
 	}
 	for _, l := range p.Lines {
 		if slices.Contains(l.Events(), event) {

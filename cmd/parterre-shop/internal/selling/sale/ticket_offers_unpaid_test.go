@@ -172,19 +172,25 @@ func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
 		return client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: count, Type: "season"}}}
 	}
 
-	// The area has three places. The subscriber holds two, and the third is offered.
+	// The area has three open places. The subscriber holds two, and the third is offered. An agency holds a fourth.
 	for _, rival := range []string{"stays away", "holds", "buys"} {
 		t.Run("a rival "+rival, func(t *testing.T) {
 			f, ctx := saletest.NewFair(t), t.Context()
 			core := f.Sale.Core
 			_, err := core.PutChart(ctx, "club", client.Drawing(
-				`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 3}]}`))
+				`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 4}]}`))
 			must(t, err)
 			for _, event := range []string{"club:a", "club:b"} {
 				_, err := core.PutEvent(ctx, event, client.Settings{
 					Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
 					TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
 				})
+				must(t, err)
+
+				one := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
+				_, err = core.PutAllotment(ctx, event, "agency", client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: one}})
+				must(t, err)
+				_, err = core.Hold(ctx, event, client.HoldRequest{Selection: floor(1), Allotments: []string{"agency"}})
 				must(t, err)
 			}
 
