@@ -153,8 +153,9 @@ type Lost struct {
 }
 
 // OvertakenAdvice tells the operator what to do with a file of [Lost.Overtaken].
-const OvertakenAdvice = "an erasure is not repeated, since the database has later purchases. If a restore has " +
-	"brought that person back, run parterre-shop erase again. Then delete the erasure's file"
+const OvertakenAdvice = "an erasure is not repeated, since the database has later purchases. Its file lists the " +
+	"person's orders and records. If a restore has brought that person back, run parterre-shop erase again. " +
+	"Then delete the file"
 
 // LostErasures compares the erasures' files with the database. It changes nothing.
 func LostErasures(ctx context.Context, db *store.Store) (lost Lost, _ error) {
