@@ -28,7 +28,7 @@ func TestACancelledEventIsRevivedOnlyOnRequest(t *testing.T) {
 		{"on_sale gala typo", cli.ExitFailure, "No event was changed", "paused", "cancelled"},
 		{"gala paused", cli.ExitFailure, `"gala" is no state`, "paused", "cancelled"},
 		{"on_sale gala", cli.ExitOK, "gala on_sale", "on_sale", "cancelled"},
-		{"paused typo storm gala", cli.ExitFailure, "typo: ", "paused", "cancelled"},
+		{"paused typo gala, storm gala", cli.ExitFailure, "typo: ", "paused", "cancelled"},
 		{"on_sale gala storm --revive", cli.ExitOK, "storm on_sale", "on_sale", "on_sale"},
 	} {
 		code, out, errs := call(t, strings.Fields("event state "+step.words+" --endpoints "+p.Endpoints()[0])...)

@@ -62,19 +62,26 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 
 	for i, event := range events {
 		if err := c.setOne(ctx, api, state, event, versions[event]); err != nil {
-			return stoppedAt(events[i:], err)
+			return withUntried(fmt.Errorf("%s: %w", event, err), events[i+1:])
 		}
 		fmt.Fprintln(out, event, state)
 	}
 	return nil
 }
 
-// stoppedAt returns the error for the first of the remaining events, and names the others.
-func stoppedAt(remaining []string, err error) error {
-	if len(remaining) == 1 {
-		return fmt.Errorf("%s: %w", remaining[0], err)
+// withUntried adds to an error the events that the command has not reached.
+func withUntried(err error, untried []string) error {
+	if len(untried) == 0 {
+		return err
 	}
-	return fmt.Errorf("%s: %w\nThese events were not tried: %s", remaining[0], err, strings.Join(remaining[1:], " "))
+	return fmt.Errorf("%w\nThese events were not tried: %s", err, strings.Join(untried, " "))
+}
+
+// concernsOneEvent reports whether a check has failed for a reason that other events need not share.
+func concernsOneEvent(err error) bool {
+	code := client.CodeOf(err)
+	return errors.Is(err, errCancelledEvents) ||
+		code == client.CodeUnknownEvent || code == client.CodeInvalid || code == client.CodeNotAllowed
 }
 
 // pause is the emergency stop, so a mistyped or cancelled event keeps no other event on sale.
@@ -82,16 +89,16 @@ func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []st
 	var skipped []string // the reasons
 	for i, event := range events {
 		versions, err := c.check(ctx, api, statePaused, []string{event})
-		if errors.Is(err, errCancelledEvents) || client.CodeOf(err) == client.CodeUnknownEvent {
+		if concernsOneEvent(err) {
 			skipped = append(skipped, err.Error())
 			continue
 		}
 		if err != nil {
-			return err
+			return withUntried(err, events[i+1:])
 		}
 
 		if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
-			return stoppedAt(events[i:], err)
+			return withUntried(fmt.Errorf("%s: %w", event, err), events[i+1:])
 		}
 		fmt.Fprintln(out, event, statePaused)
 	}
