@@ -83,7 +83,7 @@ func (b *PlainBrowser) Sets(page string, fields ...string) {
 	b.Open(page)
 	b.Fills(fields...)
 	b.Press("Save")
-	if strings.Contains(b.Page, "Change the time zone?") { // most test shops begin with an event
+	if strings.Contains(b.Page, "Change the time zone?") {
 		b.Press("Change the time zone")
 	}
 }

@@ -15,7 +15,12 @@ const maxShiftsShown = 10
 
 // askAboutZone refuses a time zone that would shift an event with sold tickets. If only other events would shift, it
 // asks the user, and reports that: the new times are right for an event that a program has made.
-func askAboutZone(v *frame.Visit, zone *time.Location) (isAsked bool, err error) {
+func askAboutZone(v *frame.Visit, p *housePage, zone *time.Location) (isAsked bool, err error) {
+	// A new shop may join a cluster that already sells. Its first zone corrects the default, and shifts no printed time.
+	if p.saved.IsClosed() && p.saved.Seller.Name == "" {
+		return false, nil
+	}
+
 	shifted, err := shiftedEvents(v, zone)
 	if err != nil {
 		return false, err

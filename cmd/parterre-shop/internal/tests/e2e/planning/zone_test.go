@@ -4,9 +4,25 @@ import (
 	"testing"
 	"time"
 
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/office/shopsettings"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
 )
+
+func TestANewShopGetsItsFirstTimeZoneBesideSoldEvents(t *testing.T) {
+	s := e2e.OpenBareWithEvent(t)
+	e2e.Succeeds(t, shopsettings.BeginClosed(t.Context(), s.DB)) // as setup does
+	_, err := s.Core.Sell(t.Context(), shoptest.Event, client.SaleRequest{Seats: []string{"A-1-1"}})
+	e2e.Succeeds(t, err)
+
+	ada := s.Admin
+	ada.Open("/staff/organisation")
+	ada.Fills(e2e.Playhouse...)
+	ada.Press("Save")
+	ada.Lacks("has sold tickets")
+	ada.Lacks("Change the time zone?")
+}
 
 func TestANewTimeZoneShiftsNoEventUnasked(t *testing.T) {
 	s := e2e.OpenBareWithEvent(t)
