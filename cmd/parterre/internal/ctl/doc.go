@@ -12,8 +12,8 @@
 //
 // # Files
 //
-// A command's files begin with its name, and commands.go lists all commands. There are three exceptions: `access` is in
-// key.go, `hold` in order.go, and `logout` in login.go. The other files serve several commands:
+// A command's files begin with its name, and commands.go lists all commands. There are two exceptions: `hold` is in
+// order.go, and `logout` in login.go. The other files serve several commands:
 //
 //	ask*.go          the steps above
 //	session.go       the tokens that `parterre login` stores
