@@ -37,7 +37,8 @@ func newState(std cli.Streams) *cobra.Command {
 	c := &stateConfig{}
 	cmd := c.command(std, "state STATE EVENT…", "Put events on sale (on_sale), or pause them (paused)",
 		cobra.MinimumNArgs(2), c.set)
-	cmd.Long = "Put events on sale (on_sale), or pause them (paused). The other states are draft, closed and cancelled.\n" +
+	cmd.Long = "Put events on sale (on_sale), or pause them (paused). " +
+		"The other states are draft, closed and cancelled.\n" +
 		"cancelled ends all holds at once, and refunds nobody."
 	cmd.Flags().BoolVar(&c.revive, "revive", false,
 		"also change cancelled events, although their buyers may have been refunded")
@@ -45,11 +46,13 @@ func newState(std cli.Streams) *cobra.Command {
 	return cmd
 }
 
-// set checks all events before it changes any, unless it pauses them. It stops at the first event that it cannot change.
+// set checks all events before it changes any, unless it pauses them. It stops at the first event that it cannot
+// change.
 func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string, out io.Writer) error {
 	state, events := args[0], args[1:]
 	if !slices.Contains(states, state) {
-		return cli.Fail(cli.ExitFailure, fmt.Errorf("%q is no state: begin with one of %s", state, strings.Join(states, ", ")))
+		return cli.Fail(cli.ExitFailure,
+			fmt.Errorf("%q is no state: begin with one of %s", state, strings.Join(states, ", ")))
 	}
 	if state == statePaused {
 		return c.pause(ctx, api, events, out)
