@@ -156,7 +156,7 @@ clean: ## remove build output
 
 # list_targets prints the targets of some files, in their groups.
 list_targets = @awk -F ':.*\#\# ' '/^\#\#@ / { printf "\n%s\n", substr($$0, 5) } \
-	/^[a-z0-9-]+:.*\#\# / { printf "  %-17s%s\n", $$1, $$2 }' $1
+	/^[a-z0-9-]+:.*\#\# / { printf "  %-16s %s\n", $$1, $$2 }' $1
 
 help: ## the usual targets
 	$(call list_targets,$(firstword $(MAKEFILE_LIST)))
@@ -164,7 +164,7 @@ help: ## the usual targets
 help-all: ## all targets: also releases, the parts of test-all, long tests and measurements
 	$(call list_targets,$(MAKEFILE_LIST))
 	@printf '\nMore long tests, for make soak SOAK=name\n'
-	@awk '/^## / { help = substr($$0, 4) } /^soak\./ { printf "  %-17s%s\n", substr($$1, 6), help }' tools/make/soak.mk
+	@awk '/^## / { help = substr($$0, 4) } /^soak\./ { printf "  %-16s %s\n", substr($$1, 6), help }' tools/make/soak.mk
 
 # Only the lint of JavaScript needs ESLint and TypeScript.
 LINTERS := tools/js/node_modules/.package-lock.json
