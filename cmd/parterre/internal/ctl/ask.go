@@ -168,19 +168,23 @@ func (c *AskConfig) Run(ctx context.Context, do func(context.Context, *client.Cl
 	if _, hasExitCode := errors.AsType[*cli.Error](err); hasExitCode {
 		return err
 	}
+	return c.asFailure(ctx, err)
+}
 
+// asFailure gives the error of a request its exit code, and adds advice if no node has answered.
+func (c *AskConfig) asFailure(ctx context.Context, err error) *cli.Error {
 	// After retries, an error can have both a node's refusal and the failure of the last attempt to reach a node.
 	_, wasRefused := errors.AsType[*client.Problem](err)
 	_, wasUnanswered := errors.AsType[*url.Error](err)
 	_, isLocal := errors.AsType[*fs.PathError](err) // a file has failed, such as standard output on a full disk
 	if (wasRefused || isLocal) && !wasUnanswered {
-		return cli.Fail(cli.ExitFailure, err)
+		return &cli.Error{Code: cli.ExitFailure, Err: err}
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
 		err = c.timeoutError()
 	}
 	hint := cmp.Or(c.silentServiceHint(context.WithoutCancel(ctx)), c.otherNodesHint())
-	return cli.Fail(cli.ExitUnreachable, fmt.Errorf("no node answered: %w%s", err, hint))
+	return &cli.Error{Code: cli.ExitUnreachable, Err: fmt.Errorf("no node answered: %w%s", err, hint)}
 }
 
 func (c *AskConfig) timeoutError() error {

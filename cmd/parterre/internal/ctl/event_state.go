@@ -80,7 +80,7 @@ func withUntried(err error, untried []string) error {
 	return fmt.Errorf("%w\nThese events were not tried: %s", err, strings.Join(untried, " "))
 }
 
-// concernsOneEvent reports whether a check has failed for a reason that other events need not share.
+// concernsOneEvent reports whether a request has failed for a reason that other events need not share.
 func concernsOneEvent(err error) bool {
 	code := client.CodeOf(err)
 	return errors.Is(err, errCancelledEvents) ||
@@ -91,23 +91,33 @@ func concernsOneEvent(err error) bool {
 func (c *stateConfig) pause(ctx context.Context, api *client.Client, events []string, out io.Writer) error {
 	var skipped []string // the reasons
 	for i, event := range events {
-		versions, err := c.check(ctx, api, statePaused, []string{event})
+		err := c.pauseOne(ctx, api, event)
 		if concernsOneEvent(err) {
 			skipped = append(skipped, err.Error())
 			continue
 		}
 		if err != nil {
-			return withUntried(err, events[i+1:])
-		}
-
-		if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
-			return withUntried(fmt.Errorf("%s: %w", event, err), events[i+1:])
+			failure := c.asFailure(ctx, err) // first, since it replaces the whole text of a timeout
+			lines := append(skipped, failure.Error(), "The event "+event+" may still be on sale")
+			return cli.Fail(failure.Code, withUntried(errors.New(strings.Join(lines, "\n")), events[i+1:]))
 		}
 		fmt.Fprintln(out, event, statePaused)
 	}
 
 	if len(skipped) > 0 {
 		return cli.Fail(cli.ExitFailure, errors.New(strings.Join(skipped, "\n")))
+	}
+	return nil
+}
+
+// pauseOne checks and pauses an event. Its error names the event.
+func (c *stateConfig) pauseOne(ctx context.Context, api *client.Client, event string) error {
+	versions, err := c.check(ctx, api, statePaused, []string{event})
+	if err != nil {
+		return err
+	}
+	if err := c.setOne(ctx, api, statePaused, event, versions[event]); err != nil {
+		return fmt.Errorf("%s: %w", event, err)
 	}
 	return nil
 }

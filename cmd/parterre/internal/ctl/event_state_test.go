@@ -6,8 +6,11 @@ import (
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"path"
+	"strings"
 	"testing"
 
+	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
 )
 
@@ -98,5 +101,49 @@ func TestAStateIsSetWithoutAStrongReadUnlessTheNodeIsBehind(t *testing.T) {
 				t.Errorf("the event is %s after %d strong reads, want %d: %v", event.State, strongReads, test.strongReads, err)
 			}
 		})
+	}
+}
+
+func TestAPauseNamesEachEventThatItLeavesOnSale(t *testing.T) {
+	refusals := map[string]string{
+		"GET typo":      client.CodeUnknownEvent,
+		"PATCH foreign": client.CodeNotAllowed,
+		"PATCH stuck":   client.CodeKeyUnknown,
+	}
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		event := path.Base(r.URL.Path)
+		switch code := refusals[r.Method+" "+event]; {
+		case event == "silent":
+			<-r.Context().Done()
+		case code != "":
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusForbidden)
+			fmt.Fprintf(w, `{"status":403,"code":%q}`, code)
+		default:
+			fmt.Fprint(w, "{}")
+		}
+	}))
+	defer node.Close()
+
+	for _, test := range []struct {
+		words string
+		code  int
+		says  []string
+	}{
+		{"typo silent opera --timeout 2s", cli.ExitUnreachable, []string{"typo: ", "silent may still", "not tried: opera"}},
+		{"typo stuck opera", cli.ExitFailure, []string{"typo: ", "\nstuck: ", "not tried: opera"}},
+		{"foreign opera", cli.ExitFailure, []string{"foreign: ", "opera paused"}},
+	} {
+		var out strings.Builder
+		std := cli.Streams{Out: &out, Err: &out}
+		code := cli.Run(t.Context(), newState(std), strings.Fields("paused "+test.words+" --endpoints "+node.URL), std)
+		if code != test.code {
+			t.Errorf("%s: exit code %d, want %d: %s", test.words, code, test.code, &out)
+		}
+		for _, text := range test.says {
+			if !strings.Contains(out.String(), text) {
+				t.Errorf("%s: the output lacks %q: %s", test.words, text, &out)
+			}
+		}
 	}
 }
