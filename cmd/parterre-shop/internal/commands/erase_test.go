@@ -88,6 +88,18 @@ func TestRecoverRepeatsTheErasuresThatABackupLacks(t *testing.T) {
 	s.recovers("--yes", ".erasures: 0")
 }
 
+// The check of the carts can restore purchases, which would keep the next run from repeating the erasure.
+func TestRecoverEndsSignInsButChecksNoCartsIfAnErasureFails(t *testing.T) {
+	s := eraseAndRestore(t)
+	e2e.Succeeds(t, s.db.ExecTx(`create trigger refuse before insert on erasures begin select raise(abort, 'full'); end`))
+
+	said, hasSucceeded := s.runRecover("--yes")
+	e2e.HasAll(t, "recover", said, nothingToRecover, "Erased people may be back", "All staff and scanners are signed out")
+	if hasSucceeded || strings.Contains(said, "payments are checked") {
+		t.Errorf("recover goes on: %s", said)
+	}
+}
+
 func TestRecoverNamesAnErasureThatItDoesNotRepeat(t *testing.T) {
 	s := eraseAndRestore(t)
 	e2e.Succeeds(t, s.db.ExecTx(`update purchases set created = created + 3600000`))

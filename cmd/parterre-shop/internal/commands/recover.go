@@ -131,10 +131,10 @@ func (c *recovering) recover(ctx context.Context) error {
 	if !r.IsNeeded() {
 		fmt.Fprintln(c.out, nothingToRecover)
 		// The check of the carts can restore purchases, after which a second run would repeat no erasure.
-		if err := c.repeatErasures(ctx, db); err != nil {
+		if err := cmp.Or(c.repeatErasures(ctx, db), c.endSignIns(ctx, db)); err != nil {
 			return err
 		}
-		return cmp.Or(c.endSignIns(ctx, db), c.checkCarts(ctx, r))
+		return c.checkCarts(ctx, r)
 	}
 
 	err = c.obstacle(ctx, r)
