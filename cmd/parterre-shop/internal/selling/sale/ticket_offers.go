@@ -223,6 +223,17 @@ func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string
 		return nil, nil
 	}
 
+	seesAll, err := s.seesAllAllotments(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if !seesAll { // any free or held place may be in a hidden allotment, so none is surely fresh
+		return slices.DeleteFunc(slices.Clone(labels), func(label string) bool {
+			_, hasOffer := spare[label]
+			return !hasOffer
+		}), nil
+	}
+
 	// An area's fresh places go to the holds that are confirmed first, so the held places of other buyers count, too.
 	// The held places of allotments do not, and no answer tells in which areas they are.
 	all, err := s.Core.Allotments(ctx, event, client.Strong())
@@ -250,4 +261,16 @@ func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string
 		left, hasOffer := spare[label]
 		return !hasOffer || left+gained[label] >= 0
 	}), nil
+}
+
+// seesAllAllotments reports whether the core lists every allotment for the shop's key.
+func (s *Sale) seesAllAllotments(ctx context.Context) (bool, error) {
+	me, err := s.Core.Me(ctx)
+	if client.CodeOf(err) == client.CodeKeyRequired { // the cluster needs no key
+		return true, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	return slices.Contains(me.Roles, "box_office") || slices.Contains(me.Roles, "planner"), nil
 }

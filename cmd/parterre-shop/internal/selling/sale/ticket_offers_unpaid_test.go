@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -167,45 +168,67 @@ func TestADroppedSeatThatWasOfferedSinceIsNotSold(t *testing.T) {
 	wantOneOffer(t, c.Core, event)
 }
 
-func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
-	floor := func(count int) client.Selection {
-		return client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: count, Type: "season"}}}
-	}
+func floorPlaces(count int) client.Selection {
+	return client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: count, Type: "season"}}}
+}
 
-	// The area has three open places. The subscriber holds two, and the third is offered. An agency holds a fourth.
+// openClub creates two evenings whose area has three open places, and a fourth in an agency's allotment. That place is
+// held, or else free and released to everybody.
+func openClub(t *testing.T, core *client.Client, isReleased bool) {
+	t.Helper()
+	ctx := t.Context()
+	_, err := core.PutChart(ctx, "club", client.Drawing(
+		`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 4}]}`))
+	must(t, err)
+
+	one := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
+	allotment := client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: one}}
+	if isReleased {
+		allotment.ReleasesAt = &client.Moment{Time: time.Now().Add(-time.Hour)}
+	}
+	for _, event := range []string{"club:a", "club:b"} {
+		_, err := core.PutEvent(ctx, event, client.Settings{
+			Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
+			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
+		})
+		must(t, err)
+
+		_, err = core.PutAllotment(ctx, event, "agency", allotment)
+		must(t, err)
+		if !isReleased {
+			_, err = core.Hold(ctx, event, client.HoldRequest{Selection: floorPlaces(1), Allotments: []string{"agency"}})
+			must(t, err)
+		}
+	}
+}
+
+// dropBeforeAnOffer holds two open places of the club for a subscriber, who drops one. The third is then offered.
+func dropBeforeAnOffer(t *testing.T, f *saletest.Fair, core *client.Client) *saletest.Counter {
+	t.Helper()
+	p := &sale.Purchase{ID: "p", Event: "club:a"}
+	p.Request.Areas = floorPlaces(2).Areas
+	p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
+	c := f.Start(p)
+	must(t, c.EditCart(t.Context(), c.ID, sale.CartEdit{Remove: floorPlaces(1)}))
+
+	sellAndOffer(t, core, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
+	return c
+}
+
+func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
 	for _, rival := range []string{"stays away", "holds", "buys"} {
 		t.Run("a rival "+rival, func(t *testing.T) {
 			f, ctx := saletest.NewFair(t), t.Context()
 			core := f.Sale.Core
-			_, err := core.PutChart(ctx, "club", client.Drawing(
-				`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 4}]}`))
-			must(t, err)
-			for _, event := range []string{"club:a", "club:b"} {
-				_, err := core.PutEvent(ctx, event, client.Settings{
-					Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
-					TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
-				})
-				must(t, err)
+			openClub(t, core, false)
+			c := dropBeforeAnOffer(t, f, core)
 
-				one := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
-				_, err = core.PutAllotment(ctx, event, "agency", client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: one}})
-				must(t, err)
-				_, err = core.Hold(ctx, event, client.HoldRequest{Selection: floor(1), Allotments: []string{"agency"}})
-				must(t, err)
-			}
-
-			p := &sale.Purchase{ID: "p", Event: "club:a"}
-			p.Request.Areas = floor(2).Areas
-			p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
-			c := f.Start(p)
-			must(t, c.EditCart(ctx, c.ID, sale.CartEdit{Remove: floor(1)}))
-			sellAndOffer(t, core, "club:b", client.SaleRequest{Selection: floor(1)})
-
+			var err error
 			switch rival {
 			case "holds":
-				_, err = core.Hold(ctx, "club:b", client.HoldRequest{Buyer: "rival", Selection: floor(1)})
+				_, err = core.Hold(ctx, "club:b", client.HoldRequest{Buyer: "rival", Selection: floorPlaces(1)})
 			case "buys":
-				_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floor(1)})
+				_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
 			}
 			must(t, err)
 			wantOneOffer(t, core, "club:b")
@@ -217,6 +240,34 @@ func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
 				f.Has(c, 2, 5000, 0, "")
 			}
 			wantOneOffer(t, core, "club:b")
+		})
+	}
+}
+
+func TestADroppedStandingPlaceResellsNoOfferWithASellersKey(t *testing.T) {
+	for name, isReleased := range map[string]bool{"an agency holds a place": false, "an allotment is released": true} {
+		t.Run(name, func(t *testing.T) {
+			f, ctx := saletest.NewFair(t), t.Context()
+			openClub(t, f.Sale.Core, isReleased)
+
+			boss, err := f.Sale.Core.PutKey(ctx, "boss", client.KeySettings{Roles: []string{"operator", "box_office", "planner"}})
+			must(t, err)
+			core := f.Sale.Core.As(boss.Secret)
+			seller, err := core.PutKey(ctx, "shop", client.KeySettings{Roles: []string{"seller"}})
+			must(t, err)
+			_, err = core.SetAccess(ctx, "on")
+			must(t, err)
+			f.Sale.Core = core.As(seller.Secret)
+			f.Sale.Catalog = salestub.Catalog{Core: f.Sale.Core}
+
+			c := dropBeforeAnOffer(t, f, core)
+			_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
+			must(t, err)
+			wantOneOffer(t, core, "club:b")
+
+			c.Buys()
+			wantOneOffer(t, core, "club:b")
+			c.IsUndone(client.CodeSeatUnavailable)
 		})
 	}
 }
