@@ -32,20 +32,28 @@ func backUpAndOpen(t *testing.T, database string) *sql.DB {
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 || len(files) != 1 {
 		t.Fatal(info, err, files)
 	}
-	restored := filepath.Join(dir, "shop.db")
-	if storetest.OnPostgres() {
-		restored = storetest.Empty(t)
-		load := exec.CommandContext(t.Context(), "pg_restore", "-1", "-d", forLibpq(restored), file)
-		if said, err := load.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, said)
-		}
-	} else {
-		e2e.Succeeds(t, os.Rename(file, restored))
-	}
-	db, err := store.OpenAsIs(restored, nil, nil)
+
+	db, err := store.OpenAsIs(restoreBackup(t, file), nil, nil)
 	e2e.Succeeds(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	return db.DB
+}
+
+// restoreBackup returns the name of a new database with the content of a backup. It may move the file.
+func restoreBackup(t *testing.T, file string) string {
+	t.Helper()
+	if !storetest.OnPostgres() {
+		restored := filepath.Join(t.TempDir(), "shop.db")
+		e2e.Succeeds(t, os.Rename(file, restored))
+		return restored
+	}
+
+	restored := storetest.Empty(t)
+	load := exec.CommandContext(t.Context(), "pg_restore", "-1", "-d", forLibpq(restored), file)
+	if said, err := load.CombinedOutput(); err != nil {
+		t.Fatalf("%v: %s", err, said)
+	}
+	return restored
 }
 
 func forLibpq(database string) string { return strings.ReplaceAll(database, " database=", " dbname=") }

@@ -13,7 +13,6 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestErasingNothingIsAnError(t *testing.T) {
@@ -54,16 +53,13 @@ func TestErasingSaysThatARestoreUndoesItIfItCannotBeNoted(t *testing.T) {
 
 // eraseAndRestore erases the shop's only buyer, and then gives the commands a backup that has her.
 func eraseAndRestore(t *testing.T) *stoppedShop {
-	if storetest.OnPostgres() {
-		t.Skip("the backup is used as a file of SQLite, on which make test runs it")
-	}
 	s, backup := stopAfterASale(t), filepath.Join(t.TempDir(), "backup")
 	commandSays(t, cli.ExitOK, "wrote and checked", "backup", backup, "--database", s.Database)
 	commandSays(t, cli.ExitOK, "the shop repeats the erasure",
 		"erase", "anna@buyer.test", "--keys", s.Keys, "--database", s.Database)
 
-	s.Database = backup
-	db, err := store.Open(t.Context(), backup, s.db.Keys, s.Log)
+	s.Database = restoreBackup(t, backup)
+	db, err := store.Open(t.Context(), s.Database, s.db.Keys, s.Log)
 	e2e.Succeeds(t, err)
 	t.Cleanup(func() { _ = db.Close() })
 	s.db = db
