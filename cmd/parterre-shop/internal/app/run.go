@@ -109,6 +109,7 @@ func (r *running) work(ctx context.Context, stop context.CancelCauseFunc) error 
 	defer r.loops.Wait()
 	defer stop(nil)
 	guard.Task(r.Log, "watching for damage").GoIn(&r.loops, func() { stop(r.db.AwaitDamage(ctx)) })
+	r.checkZone(ctx)
 	r.startUpkeep(ctx, r.editions.Now())
 	r.startWatching(ctx)
 	r.startServices(ctx)

@@ -74,6 +74,10 @@ func refuseGuarded(values Values) func(*sql.Tx) error {
 
 // save saves values in one transaction with other writes.
 func (h *House) save(ctx context.Context, values Values, also ...func(*sql.Tx) error) error {
+	if zone := values[Zone]; zone != "" && h.Given.Of(Zone) == "" {
+		also = append(slices.Clip(also), noteZone(zone)) // the page has checked this change, so no start warns of it
+	}
+
 	err := h.Post.Store.Tx(func(tx *sql.Tx) error {
 		err := store.InOrder(also...)(tx)
 		for _, name := range slices.Sorted(maps.Keys(values)) {

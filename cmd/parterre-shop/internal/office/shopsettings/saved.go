@@ -95,7 +95,7 @@ func Read(ctx context.Context, db store.Querier, keys *store.Keys, given Sources
 		}
 		s.versions[name] = version
 		switch {
-		case given.Of(name) != "":
+		case given.Of(name) != "" || name == lastZone:
 		case !isSecret(name):
 			s.Values[name] = value
 		default:

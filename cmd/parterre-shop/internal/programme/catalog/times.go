@@ -43,6 +43,14 @@ func (e *Event) EndsAt() *time.Time {
 
 func (e *Event) localStart() time.Time { return e.StartsAt.In(cmp.Or(e.Zone, e.shopZone, time.UTC)) }
 
+// IsShifted reports whether a change of the shop's time zone shows a coming event's beginning at another time.
+func (e *Event) IsShifted(from, to *time.Location) bool {
+	if e.Zone != nil || e.StartsAt == nil || e.IsOver() || e.IsCancelled() {
+		return false
+	}
+	return e.StartsAt.In(from).Format(time.DateTime) != e.StartsAt.In(to).Format(time.DateTime)
+}
+
 // ConvertLengths runs [shows.ConvertLengths] for the cluster's events.
 func (c *Catalog) ConvertLengths(ctx context.Context) error {
 	return shows.ConvertLengths(ctx, c.Store, func() (map[string]time.Time, error) {

@@ -58,10 +58,6 @@ func shiftedEvents(v *frame.Visit, zone *time.Location) ([]*catalog.Event, error
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(catalog.SortByDate(events), func(e *catalog.Event) bool {
-		if e.Zone != nil || e.StartsAt == nil || e.IsOver() || e.IsCancelled() {
-			return true
-		}
-		return e.StartsAt.In(zone).Format(time.DateTime) == e.StartsAt.In(v.Zone()).Format(time.DateTime)
-	}), nil
+	keepsTime := func(e *catalog.Event) bool { return !e.IsShifted(v.Zone(), zone) }
+	return slices.DeleteFunc(catalog.SortByDate(events), keepsTime), nil
 }
