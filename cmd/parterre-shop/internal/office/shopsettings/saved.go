@@ -121,14 +121,21 @@ func (s *Saved) IsClosed() bool { return s.Values[state] == closed }
 
 // BeginClosed closes a new shop until staff open it. It leaves a shop alone that was opened, or has sold.
 func BeginClosed(ctx context.Context, db *store.Store) error {
-	var last sql.NullInt64
-	if err := db.QueryRowContext(ctx, `select max(created) from purchases`).Scan(&last); err != nil {
+	hasSold, err := HasPurchases(ctx, db)
+	if err != nil {
 		return err
 	}
-	if last.Valid {
+	if hasSold {
 		return nil
 	}
 	return writeOnce(db, state, closed)
+}
+
+// HasPurchases reports whether the shop has any purchase, even an unfinished one.
+func HasPurchases(ctx context.Context, db *store.Store) (bool, error) {
+	var last sql.NullInt64
+	err := db.QueryRowContext(ctx, `select max(created) from purchases`).Scan(&last)
+	return last.Valid, err
 }
 
 // KeepFirstZone saves FirstZone, once the shop has invoices.

@@ -60,7 +60,7 @@ func saveOrganisation(v *frame.Visit, p *housePage) error {
 		return err
 	}
 
-	isAsked, err := askAboutZone(v, p, zone)
+	isAsked, err := askAboutZone(v, zone)
 	if err != nil {
 		return err
 	}

@@ -15,28 +15,19 @@ const maxShiftsShown = 10
 
 // askAboutZone refuses a time zone that would shift an event with sold tickets. If only other events would shift, it
 // asks the user, and reports that: the new times are right for an event that a program has made.
-func askAboutZone(v *frame.Visit, p *housePage, zone *time.Location) (isAsked bool, err error) {
-	// A new shop may join a cluster that already sells. Its first zone corrects the default, and shifts no printed time.
-	if p.saved.IsClosed() && p.saved.Seller.Name == "" {
-		return false, nil
-	}
-
+func askAboutZone(v *frame.Visit, zone *time.Location) (isAsked bool, err error) {
 	shifted, err := shiftedEvents(v, zone)
 	if err != nil {
 		return false, err
 	}
-
-	for _, e := range shifted {
-		places, err := v.Core.Availability(v.R.Context(), e.Key(), client.Strong())
-		if err != nil {
-			return false, err
-		}
-		if places.Total.Sold > 0 {
-			return false, frame.InvalidAt(shopsettings.Zone, "“%s” has sold tickets, and would begin at another time of "+
-				"day. First enter its own time zone on its page “Times”.", v.EventName(e))
-		}
+	if len(shifted) == 0 {
+		return false, nil
 	}
-	if len(shifted) == 0 || v.IsSure() {
+
+	if err := refuseSoldEvents(v, shifted); err != nil {
+		return false, err
+	}
+	if v.IsSure() {
 		return false, nil
 	}
 
@@ -46,6 +37,30 @@ func askAboutZone(v *frame.Visit, p *housePage, zone *time.Location) (isAsked bo
 		effects = append(effects, v.T("%s would begin at %s.", v.EventName(e), e.StartsAt.In(zone).Format("15:04")))
 	}
 	return true, v.Ask(v.T("Change the time zone?"), v.T("Change the time zone"), effects...)
+}
+
+// refuseSoldEvents returns a refusal if one of the shifted events has sold tickets. A shop without purchases gets none:
+// it may have joined a cluster that already sells, and has printed no time on a ticket.
+func refuseSoldEvents(v *frame.Visit, shifted []*catalog.Event) error {
+	hasSold, err := shopsettings.HasPurchases(v.R.Context(), v.House.Post.Store)
+	if err != nil {
+		return err
+	}
+	if !hasSold {
+		return nil
+	}
+
+	for _, e := range shifted {
+		places, err := v.Core.Availability(v.R.Context(), e.Key(), client.Strong())
+		if err != nil {
+			return err
+		}
+		if places.Total.Sold > 0 {
+			return frame.InvalidAt(shopsettings.Zone, "“%s” has sold tickets, and would begin at another time of "+
+				"day. First enter its own time zone on its page “Times”.", v.EventName(e))
+		}
+	}
+	return nil
 }
 
 // shiftedEvents returns the coming events whose beginning a new time zone of the shop would show at another time.

@@ -145,7 +145,13 @@ func (s *services) openSale(h *testhosts.Host) {
 	link := regexp.MustCompile(shopURL + `/staff/link/\S+`).FindString(h.Run("parterre-shop setup " + shopURL + withPebble))
 	s.admin = &e2e.PlainBrowser{Buyer: e2e.NewBuyer(s.t).Get(link), Shop: shopURL}
 	done := regexp.MustCompile(`\d\. Press \*\*(Set up email|Set up payments|Create an event)`)
-	e2e.Follow(s.admin, done.ReplaceAllString(e2e.ManualSection(s.t, "shop/install", "Get ready to sell"), "-"), "")
+	steps := e2e.ManualSection(s.t, "shop/install", "Get ready to sell")
+	third := strings.Index(steps, "\n3. ")
+	e2e.Follow(s.admin, steps[:third], "")
+	if strings.Contains(s.admin.Page, "Change the time zone?") { // the manual's shop has no event yet
+		s.admin.Press("Change the time zone")
+	}
+	e2e.Follow(s.admin, done.ReplaceAllString(steps[third:], "-"), "")
 	s.awaitPage("/e/" + shoptest.Event)
 }
 

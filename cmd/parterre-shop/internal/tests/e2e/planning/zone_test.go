@@ -20,8 +20,32 @@ func TestANewShopGetsItsFirstTimeZoneBesideSoldEvents(t *testing.T) {
 	ada.Open("/staff/organisation")
 	ada.Fills(e2e.Playhouse...)
 	ada.Press("Save")
-	ada.Lacks("has sold tickets")
-	ada.Lacks("Change the time zone?")
+	ada.Reads("Change the time zone?")
+	ada.Press("Change the time zone")
+
+	ada.Open("/staff/organisation")
+	ada.Has("Time zone", "Europe/Zurich", false)
+}
+
+// The till can sell before the page Organisation was ever saved.
+func TestAClosedShopThatHasSoldKeepsTheTimesOfItsTickets(t *testing.T) {
+	s := e2e.OpenBareWithEvent(t)
+	e2e.Succeeds(t, shopsettings.BeginClosed(t.Context(), s.DB))
+	sellInTheShop(t, s, shoptest.Event)
+
+	ada := s.Admin
+	ada.Open("/staff/organisation")
+	ada.Fills(e2e.Playhouse...)
+	ada.RefusesAt("Save", "Time zone", "has sold tickets")
+}
+
+// sellInTheShop sells a seat, and gives the shop a finished purchase.
+func sellInTheShop(t *testing.T, s *e2e.BareShop, event string) {
+	t.Helper()
+	_, err := s.Core.Sell(t.Context(), event, client.SaleRequest{Seats: []string{"A-1-1"}})
+	e2e.Succeeds(t, err)
+	e2e.Succeeds(t, s.DB.ExecTx(`insert into purchases (purchase, step, created, event, request)
+		values ('p', 'done', $1, $2, '{}')`, time.Now().UnixMilli(), event))
 }
 
 func TestANewTimeZoneShiftsNoEventUnasked(t *testing.T) {
@@ -36,8 +60,7 @@ func TestANewTimeZoneShiftsNoEventUnasked(t *testing.T) {
 		})
 		e2e.Succeeds(t, err)
 	}
-	_, err := s.Core.Sell(t.Context(), "sold", client.SaleRequest{Seats: []string{"A-1-1"}})
-	e2e.Succeeds(t, err)
+	sellInTheShop(t, s, "sold")
 	choose := func(zone string) {
 		ada.Open("/staff/organisation")
 		ada.Fill("Time zone", zone)
