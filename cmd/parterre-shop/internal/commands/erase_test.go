@@ -13,6 +13,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
+	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/storetest"
 )
 
 func TestErasingNothingIsAnError(t *testing.T) {
@@ -86,6 +87,9 @@ func TestRecoverRepeatsTheErasuresThatABackupLacks(t *testing.T) {
 
 // The check of the carts can restore purchases, which would keep the next run from repeating the erasure.
 func TestRecoverEndsSignInsButChecksNoCartsIfAnErasureFails(t *testing.T) {
+	if storetest.OnPostgres() {
+		t.Skip("the trigger is written for SQLite, on which make test runs it")
+	}
 	s := eraseAndRestore(t)
 	e2e.Succeeds(t, s.db.ExecTx(`create trigger refuse before insert on erasures begin select raise(abort, 'full'); end`))
 
