@@ -97,6 +97,29 @@ func TestAPartnersGroupPaymentResellsInEveryEventOrInNone(t *testing.T) {
 	}
 }
 
+func TestAfterARestoreAGroupPaymentResellsNoStandingOfferInAnyEvent(t *testing.T) {
+	w := newTwins(t, "tour:a", "tour:b")
+	w.do(takingOffers("tour:b", 1), seatmap.CodeOK)
+	w.do(selling("tour:b", 2, floor(1)), seatmap.CodeOK)
+	crowd := selling("tour:b", 3, floor(39))
+	crowd.Request.WithBoxOffice().Override = true
+	w.do(crowd, seatmap.CodeOK)
+	w.do(offering("tour:b", 4, 2), seatmap.CodeOK)
+	w.do(holdTogether(5, map[string]seatmap.Selection{"a": named("A-1"), "b": floor(1)}), seatmap.CodeOK)
+	w.both(func(r *replica) {
+		if err := r.SkipNumbers(0, 1<<32); err != nil {
+			t.Fatal(err)
+		}
+	})
+
+	w.do(aboutTogether(6, seatmap.OpConfirm, idOf(5)), seatmap.CodeNotOnSale)
+	if offered := w.awake.fresh("tour:b").Offered(); offered != 1 {
+		t.Errorf("%d offers are left", offered)
+	}
+	w.do(aboutTogether(7, seatmap.OpRelease, idOf(5)), seatmap.CodeOK)
+	w.do(hold("tour:a", 8, "A-1"), seatmap.CodeOK)
+}
+
 func TestAnOfferLetsASoldOutRoomCall(t *testing.T) {
 	p := newPhases(t)
 	sale := holdFrom("card", p.next(), noPass, "A-7", "A-8", "A-9")

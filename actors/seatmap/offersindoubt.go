@@ -54,18 +54,41 @@ func (m *Map) reachesOfferInDoubt(p *picks) bool {
 			return true
 		}
 	}
-	if len(m.offers.queues) == 0 {
-		return false
+
+	taken := map[uint32]int{}
+	for i := range p.areas {
+		taken[uint32(m.plan.slots)+p.areas[i].share()] += int(p.areas[i].quantity)
+	}
+	return m.endsStandingOfferInDoubt(taken)
+}
+
+// checkOffersBeforeConfirm refuses to confirm a held hold that would resell a standing offer in doubt. Nobody can
+// withdraw the offer of a held seat. But a hold in an area names no offer, so the oldest may have been withdrawn.
+func (m *Map) checkOffersBeforeConfirm(d *decision, h *hold) Code {
+	if h.firstClaim == none || d.req.Overrides() {
+		return CodeOK
 	}
 
-	taken := map[uint32]int{} // by the place that names a share; several picks may be on one share
-	for i := range p.areas {
-		place := uint32(m.plan.slots) + p.areas[i].share()
-		taken[place] += int(p.areas[i].quantity)
+	taken := map[uint32]int{}
+	for i := h.firstClaim; i != none; i = m.claims.at(i).next {
+		c := m.claims.at(i)
+		taken[c.place] += int(c.quantity)
+	}
+	if !m.endsStandingOfferInDoubt(taken) {
+		return CodeOK
+	}
 
+	return d.refuse(CodeNotOnSale, "The hold needs a standing place that was offered for resale before a restore. "+
+		"Its owner may have withdrawn the offer. Give the payment back, and release the hold.")
+}
+
+// endsStandingOfferInDoubt reports whether a sale of free or held standing places would end an offer in doubt. taken
+// counts them by the place that names their share.
+func (m *Map) endsStandingOfferInDoubt(taken map[uint32]int) bool {
+	for place, quantity := range taken {
 		// A sale that runs out of fresh places ends the oldest offer first.
 		queue := m.offers.queues[place]
-		if len(queue) > 0 && m.surplus(place, queue)+taken[place] > 0 && m.isInDoubt(m.offers.records.at(queue[0])) {
+		if len(queue) > 0 && m.surplus(place, queue)+quantity > 0 && m.isInDoubt(m.offers.records.at(queue[0])) {
 			return true
 		}
 	}

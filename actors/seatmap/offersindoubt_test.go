@@ -88,3 +88,45 @@ func TestALiveHoldOnAnOfferedSeatIsConfirmedAfterARestore(t *testing.T) {
 	e.wantOffered(0)
 	e.ok(inState(SaleOn))
 }
+
+func TestALiveHoldAfterARestoreGetsOnlyFreshStandingPlaces(t *testing.T) {
+	e := newExchange(t)
+	ann := e.annOffers(bar(2))
+	first := e.ok(holdFor("bob", bar(2))).ID
+	second := e.ok(holdFor("eve", bar(1))).ID
+	e.restore()
+
+	e.ok(Request{Op: OpConfirm, ID: first})
+	e.want(CodeNotOnSale, Request{Op: OpConfirm, ID: second})
+	e.wantOffered(2)
+
+	e.ok(Request{Op: OpRelease, ID: second})
+	e.ok(aboutTickets(OpWithdraw, ann))
+	e.ok(inState(SaleOn))
+}
+
+// Another hold may have ended before the seller's withdrawal, and the restore has lost both.
+func TestTheLastLiveHoldResellsNoStandingOfferInDoubtWithoutAnOverride(t *testing.T) {
+	e := newExchange(t)
+	e.annOffers(bar(1))
+	e.ok(saleTo("crowd", bar(3)))
+	bob := e.ok(holdFor("bob", Selection{Seats: []string{"A-1-1"}, Areas: bar(1).Areas})).ID
+	e.restore()
+
+	e.want(CodeNotOnSale, Request{Op: OpConfirm, ID: bob})
+	e.wantOffered(1)
+
+	e.ok(overriding(Request{Op: OpConfirm, ID: bob}))
+	e.wantOffered(0)
+}
+
+func TestALiveHoldResellsAStandingOfferThatIsNewerThanTheRestore(t *testing.T) {
+	e := newExchange(t)
+	ann := e.ok(saleTo("ann", bar(4))).ID
+	e.restore()
+	e.ok(inState(SaleOn))
+	e.ok(aboutTickets(OpOffer, ann))
+
+	e.ok(Request{Op: OpConfirm, ID: e.ok(holdFor("bob", bar(1))).ID})
+	e.wantOffered(3)
+}
