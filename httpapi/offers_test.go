@@ -365,6 +365,37 @@ func TestOffersInBatchesAndOnStreams(t *testing.T) {
 	wantEqual(t, "the number of offered tickets", len(offeredTickets(offered)), 2)
 }
 
+func TestASaleInABatchDependsOnTheCancellationBeforeIt(t *testing.T) {
+	h := newHarness(t, 2) // one of them forwards
+	h.opening("opening", withOffers)
+	sold := h.sell("ann", "psp-1", seats("A-1-1"))
+	offered := h.offer(sold)
+	handOver := func(version uint32) []client.Outcome {
+		sale := client.SaleRequest{Buyer: "bob", Selection: seats("A-1-1"), IfCancelled: []string{sold.Order}}
+		outcomes, err := h.Batch(h.ctx(), []client.Operation{
+			{Op: client.OpCancel, Event: "opening", Body: client.OrderCancel{Order: sold.Order, IfVersion: version}},
+			{Op: client.OpSale, Event: "opening", Key: "bobs", Body: sale},
+		})
+		h.ok(err)
+		return outcomes
+	}
+
+	stale := handOver(sold.Version)
+	h.refused(stale[0].Err(), client.CodeVersionChanged)
+	h.refusedSaying(stale[1].Err(), client.CodeInUse, sold.Order)
+
+	h.ok(handOver(offered.Version)[1].Err())
+	wantEqual(t, "the resale", h.reread(sold).Removed[0].Resold, false)
+
+	for orders, field := range map[string]string{
+		`["x"]`: "if_cancelled[0]", `[""]`: "if_cancelled[0]", `"x"`: "if_cancelled",
+		`["` + strings.Repeat("1", len(sold.Order)) + `"]`: "if_cancelled",
+	} {
+		body := `{"buyer":"cy","seats":["A-1-2"],"if_cancelled":` + orders + `}`
+		h.refusedField(h.raw("POST", "/v1/events/opening/sales", body, asJSON).problem(t), field)
+	}
+}
+
 func TestListsFindOrdersWithOffers(t *testing.T) {
 	h := newHarness(t, 1)
 	var offering []string
@@ -471,6 +502,7 @@ func TestBelowTheirLevelOffersWaitForTheUpgrade(t *testing.T) {
 		{"PATCH", "opening", `{"offers":true}`},
 		{"POST", "opening/orders/" + sold.Order + "/offer", `{}`},
 		{"POST", "opening/orders/" + sold.Order + "/withdraw", `{}`},
+		{"POST", "opening/sales", fmt.Sprintf(`{"buyer":"bob","seats":["A-1-2"],"if_cancelled":[%q]}`, sold.Order)},
 	} {
 		h.refused(h.raw(r[0], "/v1/events/"+r[1], r[2], asJSON).problem(t), codeUpgradePending)
 	}

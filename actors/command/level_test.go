@@ -52,10 +52,12 @@ func TestAPatchForARunningSaleNeedsItsLevel(t *testing.T) {
 // A node refuses a command above the cluster's level with upgrade_pending.
 func TestOfferExample16_OffersNeedTheirLevel(t *testing.T) {
 	off := seatmap.Request{Op: seatmap.OpConfigure, Patch: &seatmap.ConfigPatch{Set: seatmap.FieldOffers}}
+	ifCancelled := &seatmap.BoxOfficeRequest{IfCancelled: []seatmap.ID{{1}}}
 	for name, c := range map[string]command.Command{
 		"offer":      eventCommand(seatmap.Request{Op: seatmap.OpOffer}),
 		"withdrawal": eventCommand(seatmap.Request{Op: seatmap.OpWithdraw}),
 		"patch":      eventCommand(off),
+		"condition":  eventCommand(seatmap.Request{Op: seatmap.OpSale, BoxOffice: ifCancelled}),
 		"creation":   {Kind: command.KindCreateEvent, Create: &command.Create{Config: seatmap.Config{Offers: true}}},
 	} {
 		if c.Level() != feature.Offers {

@@ -68,6 +68,8 @@ type BoxOfficeRequest struct {
 	Replace []Replacement
 	// IfRunning refuses OpConfigure unless the event is on sale or paused. It needs feature.Desk.
 	IfRunning bool
+	// IfCancelled refuses OpSale unless these orders are cancelled. It needs feature.Offers.
+	IfCancelled []ID
 }
 
 // WithBoxOffice returns r.BoxOffice, and creates it if it is nil.

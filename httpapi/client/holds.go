@@ -74,6 +74,8 @@ type SaleRequest struct {
 	Override      bool           `json:"override,omitempty"`   // as in HoldRequest
 	Allotments    []string       `json:"allotments,omitempty"` // as in HoldRequest
 	Metadata      Metadata       `json:"metadata,omitempty"`
+	// IfCancelled makes the sale fail with CodeInUse unless these orders are cancelled. It needs feature level 8.
+	IfCancelled []string `json:"if_cancelled,omitempty"`
 }
 
 // ConfirmRequest confirms a hold as an order.

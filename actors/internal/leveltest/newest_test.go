@@ -72,6 +72,12 @@ func (s *story) offer(p *purchase) {
 	taking := seatmap.Request{Op: oneOf(s.dice, seatmap.OpHold, seatmap.OpSale), ID: s.newID(), Buyer: rival.buyer}
 	taking.Add = places
 	taking.BoxOffice = &seatmap.BoxOfficeRequest{Override: true, Allotments: []string{p.allotment}}
+	if taking.Op == seatmap.OpSale && s.chance(20) {
+		taking.BoxOffice.IfCancelled = []seatmap.ID{p.id}
+		if s.chance(70) {
+			p.learn(s.send("cancel offered tickets", toEvent(e.key, seatmap.Request{Op: seatmap.OpCancel, ID: p.id})))
+		}
+	}
 	hasTaken := s.chance(70) && rival.learn(s.send("take offered places", toEvent(e.key, taking)))
 	s.workOn(p, s.below(3))
 	if hasTaken {

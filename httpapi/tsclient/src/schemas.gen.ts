@@ -816,6 +816,8 @@ export type SaleRequest = {
   /** Ignores the event's state and sale window, the waiting room, the limits per hold and buyer, and the orphan rule. It never takes a held or sold place. Needs the role box_office. */
   override?: boolean;
   metadata?: MetadataPatch;
+  /** Sells only if these orders of the event are cancelled, and else answers 409 in_use. An order whose last ticket was resold or split off does not count as cancelled. Use it in a batch, behind the cancellations that free the sale's places. Needs feature level 8. */
+  if_cancelled?: string[];
 };
 
 /** Places are taken only from these allotments; for areas, in this order. open means places in no allotment. Allotments that are not on sale are skipped; if all are skipped, the answer is 409 not_on_sale. Default: open. */
