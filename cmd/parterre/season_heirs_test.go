@@ -1,12 +1,10 @@
 package main
 
-// This file tests which new season tickets get an order from `parterre season sync`, and that no fan comes between.
+// This file tests which new season tickets get an order from `parterre season sync`.
 
 import (
 	"fmt"
-	"net/http"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/parterre/parterre/cmd/cli"
@@ -18,7 +16,6 @@ const (
 	saysWithheld = ": gets no order"
 )
 
-// Each story has a club of its own, whose match m1 allows offers.
 var heirStories = map[string]func(c *club){
 	"a returned seat does not silently cost another seat its ticket": func(c *club) {
 		ann := c.sell("season", "ann", seatsNamed("A-1-1", "A-1-2"))
@@ -130,53 +127,6 @@ var heirStories = map[string]func(c *club){
 		c.cancel(friends)
 		c.sync(1, 0)
 	},
-	"no fan gets a place between its cancellation and its sale": func(c *club) {
-		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
-		bob := c.sell("season", "bob", terrace(1))
-		c.sync(2, 0)
-		c.sell("m1", "crowd", terrace(99))
-		c.pass(ann, "ann")
-		c.pass(bob, "cy")
-		c.through(func(_ *http.Request, pass func()) {
-			pass()
-			for _, place := range []client.Selection{seatsNamed("A-1-1"), terrace(1)} {
-				sale := client.SaleRequest{Buyer: "fan", Selection: place, Allotments: []string{"season"}, Override: true}
-				if _, err := c.api.Sell(c.Context(), c.event("m1"), sale); err == nil {
-					c.Errorf("a fan has got %+v", place)
-				}
-			}
-		}).syncWith(cli.ExitOK, "Orders: 2 sold, 2 cancelled.")
-		c.sync(0, 0)
-	},
-	"a sale behind a refused cancellation resells nothing": func(c *club) {
-		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
-		c.sync(1, 0)
-		anns := c.orderFor("m1", ann)
-		c.pass(ann, "ann")
-		c.beforeFirstBatch(func() { c.offer(anns) }).syncWith(cli.ExitFailure, "may have withdrawn the offer")
-		if o := c.orderFor("m1", ann); len(o.Places) != 1 {
-			c.Fatalf("the order is %+v", o)
-		}
-		c.sync(1, 1)
-	},
-	"a sale behind a refused cancellation resells nothing after offers are switched off": func(c *club) {
-		allowOffers := func(on bool) {
-			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{Offers: &on}))
-		}
-		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
-		c.sync(1, 0)
-		anns := c.orderFor("m1", ann)
-		c.offer(anns)
-		allowOffers(false)
-		c.pass(ann, "bob")
-		c.beforeFirstBatch(func() { // the order gets another version, and is still offered
-			c.ok(c.api.Withdraw(c.Context(), c.event("m1"), anns.Order, client.OfferRequest{}))
-			allowOffers(true)
-			c.offer(anns)
-			allowOffers(false)
-		}).syncWith(cli.ExitFailure, "Orders: 0 sold, 0 cancelled.")
-		c.sync(1, 1)
-	},
 	"a member who was given a seat has no standing place to pass on": func(c *club) {
 		c.sell("m1", "crowd", terrace(99))
 		c.offer(c.sell("m1", "fan", terrace(1)))
@@ -189,22 +139,6 @@ var heirStories = map[string]func(c *club){
 		c.pass(ann, "ann")
 		c.syncWith(cli.ExitFailure, "Orders: 0 sold, 1 cancelled.")
 		c.syncWith(cli.ExitFailure, "could resell an offered ticket")
-	},
-	"a sale that succeeds behind a refused cancellation is listed": func(c *club) {
-		ann := c.sell("season", "ann", terrace(1))
-		c.sync(1, 0)
-		crowd := c.sell("m1", "crowd", terrace(99))
-		c.ok(c.api.CheckIn(c.Context(), c.event("m1"), c.orderFor("m1", ann).Places[0].Ticket, client.Scan{}))
-		c.pass(ann, "bob")
-		c.syncWith(cli.ExitFailure, "Orders: 0 sold, 0 cancelled.")
-		c.syncWith(cli.ExitFailure, client.CodeAlreadyInside)
-
-		cy := c.sell("season", "cy", terrace(1))
-		c.ok(c.api.CancelTickets(c.Context(), c.event("m1"), crowd.Order, []string{crowd.Places[0].Ticket}))
-		c.syncWith(cli.ExitFailure, "Orders: 1 sold, 0 cancelled.")
-		c.ok(c.api.CheckIn(c.Context(), c.event("m1"), c.orderFor("m1", cy).Places[0].Ticket, client.Scan{}))
-		c.pass(cy, "dan")
-		c.beforeFirstBatch(func() { c.cancel(crowd) }).syncWith(cli.ExitFailure, "although the order")
 	},
 	"a card that was replaced during an offer gets its seat after the withdrawal": func(c *club) {
 		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
@@ -223,11 +157,14 @@ var heirStories = map[string]func(c *club){
 	},
 }
 
-func TestSeasonSyncFindsATicketsHeir(t *testing.T) {
+func TestSeasonSyncFindsATicketsHeir(t *testing.T) { playWithOffers(t, heirStories) }
+
+// playWithOffers plays each story in a club of its own, whose match m1 allows offers.
+func playWithOffers(t *testing.T, stories map[string]func(c *club)) {
 	p := startNodes(t, 1)
 	p.atNewestLevel(t)
 	clubs := 0
-	for name, story := range heirStories {
+	for name, story := range stories {
 		clubs++
 		t.Run(name, func(t *testing.T) {
 			c := newClub(t, p, fmt.Sprint("fc", clubs), "m1")
@@ -296,15 +233,4 @@ func (c *club) sellByHand(card *client.Order) {
 		Buyer: card.Buyer, Reference: card.Places[0].Ticket, Allotments: []string{"season"}, Override: true,
 		Tickets: []client.SeatTicket{{Seat: card.Places[0].Seat, Price: new(int64)}},
 	}))
-}
-
-// beforeFirstBatch returns the club with a proxy that calls meanwhile after a run has made its plan.
-func (c *club) beforeFirstBatch(meanwhile func()) *club {
-	meanwhile = sync.OnceFunc(meanwhile)
-	return c.through(func(r *http.Request, pass func()) {
-		if isBatch(r) {
-			meanwhile()
-		}
-		pass()
-	})
 }

@@ -239,9 +239,9 @@ var seasonStories = map[string]func(c *club){
 		c.sync(0, 1)
 	},
 	"a run that is killed after its cancellations loses no ticket": func(c *club) {
-		ann := c.sell("season", "ann", terrace(1))
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
 		c.sync(2, 0)
-		c.pass(ann, "bob")
+		c.swap(ann, "A-1-1", "A-1-2")
 		c.syncUntilKilled(func() {})
 		c.wantTickets("m1", "")
 		c.sync(2, 1)

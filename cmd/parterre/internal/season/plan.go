@@ -13,8 +13,12 @@ type task struct {
 	*ticket
 	family *family
 	order  *client.Order // the match's order to cancel; nil in a sale
-	heir   *task         // the sale that is sent directly behind the cancellation, or nil
+	after  []task        // in a sale of a handover: the cancellations that must have succeeded
 }
+
+// freedPlace returns the label of the place that a cancellation frees. Staff may have given the order another place
+// than its season ticket has.
+func (t task) freedPlace() string { return label(&t.order.Places[0]) }
 
 // plan has what one match needs.
 type plan struct {

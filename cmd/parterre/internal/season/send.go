@@ -16,7 +16,7 @@ const (
 	maxBatch = 100
 	// maxKeys bounds the idempotency keys of one sale. It exceeds the refusals that a day's runs can leave, one a minute.
 	maxKeys = 2_000
-	// progressStep is the number of operations between two lines of progress. It is a multiple of maxBatch.
+	// progressStep is the number of operations between two lines of progress.
 	progressStep = 5_000
 )
 
@@ -48,8 +48,7 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 		s.sales = slices.DeleteFunc(s.sales, func(t task) bool { return len(newer[t.Ticket]) > 0 })
 	}
 
-	// Handovers come first, since they rely on the free places that were read.
-	if err := s.inBatches(ctx, "cancellations with their sales", s.takeHandovers(), s.handOver); err != nil {
+	if err := s.sendHandovers(ctx); err != nil {
 		return err
 	}
 	if err := s.inBatches(ctx, "cancellations", s.cancellations, s.cancel); err != nil {
@@ -61,18 +60,29 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 func (s *sender) inBatches(
 	ctx context.Context, name string, tasks []task, send func(context.Context, []task) error,
 ) error {
-	done := 0
+	progress := progress{name: name, total: len(tasks)}
 	for batch := range slices.Chunk(tasks, maxBatch) {
 		if err := send(ctx, batch); err != nil {
 			return err
 		}
-
-		done += len(batch)
-		if !s.DryRun && (done%progressStep == 0 || done == len(tasks)) {
-			fmt.Fprintf(s.Progress, "%s: sent %d of %d %s\n", s.match.Event, done, len(tasks), name)
-		}
+		s.advance(&progress, len(batch))
 	}
 	return nil
+}
+
+// progress counts the tasks of one kind.
+type progress struct {
+	name        string
+	sent, total int
+}
+
+// advance counts tasks as sent, and prints a line after each progressStep and at the end.
+func (s *sender) advance(p *progress, tasks int) {
+	steps := p.sent / progressStep
+	p.sent += tasks
+	if !s.DryRun && (p.sent/progressStep > steps || p.sent == p.total) {
+		fmt.Fprintf(s.Progress, "%s: sent %d of %d %s\n", s.match.Event, p.sent, p.total, p.name)
+	}
 }
 
 func (s *sender) cancel(ctx context.Context, tasks []task) error {
@@ -93,15 +103,7 @@ func (s *sender) cancel(ctx context.Context, tasks []task) error {
 	if err != nil {
 		return err
 	}
-
-	for i, t := range tasks {
-		refused := outcomes[i].Err()
-		if concernsAll(refused) {
-			return refused
-		}
-		s.noteCancellation(ctx, t, refused)
-	}
-	return nil
+	return s.noteCancellations(ctx, tasks, outcomes)
 }
 
 func (s *sender) cancelOperation(t task) client.Operation {
@@ -110,20 +112,24 @@ func (s *sender) cancelOperation(t task) client.Operation {
 	return client.Operation{Op: client.OpCancel, Event: s.match.Event, Body: body}
 }
 
-// noteCancellation counts or lists the outcome of a cancellation, and reports whether the order is cancelled.
-func (s *sender) noteCancellation(ctx context.Context, t task, refused error) bool {
-	switch {
-	case refused == nil:
-		s.result.Cancelled++
-	case client.CodeOf(refused) == client.CodeVersionChanged && s.isCancelledByAnotherRun(ctx, t.order):
-	default:
-		s.report(t, "the cancellation of its order %s got %v", t.order.Order, refused)
-		s.blocked[t.family] = true
-		return false
+// noteCancellations counts or lists the outcomes of the cancellations with which a batch begins.
+func (s *sender) noteCancellations(ctx context.Context, tasks []task, outcomes []client.Outcome) error {
+	for i, t := range tasks {
+		refused := outcomes[i].Err()
+		switch {
+		case refused == nil:
+			s.result.Cancelled++
+			s.release(t.order)
+		case concernsAll(refused):
+			return refused
+		case client.CodeOf(refused) == client.CodeVersionChanged && s.isCancelledByAnotherRun(ctx, t.order):
+			s.release(t.order)
+		default:
+			s.report(t, "the cancellation of its order %s got %v", t.order.Order, refused)
+			s.blocked[t.family] = true
+		}
 	}
-
-	s.release(t.order)
-	return true
+	return nil
 }
 
 // isCancelledByAnotherRun reports whether an order has had one change since it was read, which was a cancellation.
@@ -185,11 +191,10 @@ func (s *sender) possibleSales() (possible []task) {
 	}
 
 	for _, t := range s.sales {
-		hasType := func(known client.TicketType) bool { return known.Key == t.Type }
 		switch {
 		case s.blocked[t.family]:
 			s.report(t, "it waits until the order of an ended season ticket is cancelled")
-		case s.typeOf(t) != "" && !slices.ContainsFunc(s.match.TicketTypes, hasType):
+		case s.lacksType(t):
 			s.report(t, "the match lacks the ticket type %q", t.Type)
 		case s.free[label(&t.Place)] < 1:
 			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
@@ -205,6 +210,12 @@ func (s *sender) possibleSales() (possible []task) {
 		}
 	}
 	return possible
+}
+
+// lacksType reports whether the match lacks the ticket type of a sale.
+func (s *sender) lacksType(t task) bool {
+	isWanted := func(known client.TicketType) bool { return known.Key == t.Type }
+	return s.typeOf(t) != "" && !slices.ContainsFunc(s.match.TicketTypes, isWanted)
 }
 
 // typeOf returns the ticket type to sell, which is "" in a match without types.
@@ -271,6 +282,9 @@ func (s *sender) saleOf(t task) client.SaleRequest {
 	sale := client.SaleRequest{
 		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true, Allotments: s.Allotments,
 		Metadata: s.Metadata,
+	}
+	for _, cancellation := range t.after {
+		sale.IfCancelled = append(sale.IfCancelled, cancellation.order.Order)
 	}
 
 	switch {
