@@ -90,3 +90,37 @@ func TestASecondPutBringsNoDrawForwardByLeavingItsTimeOut(t *testing.T) {
 		}
 	}
 }
+
+func TestADrawIsNotBroughtForwardByWayOfAnotherMode(t *testing.T) {
+	h := newTour(t)
+	put := func(mode string, opens *time.Time) (*client.RoomReceipt, error) {
+		return h.PutRoom(h.ctx(), tourDate, client.RoomSettings{Mode: mode, OpensAt: opens})
+	}
+	later := time.Now().Add(time.Hour)
+	h.ok(second(put("random", &later)))
+
+	for _, mode := range []string{"closed", "open"} {
+		h.ok(second(put(mode, nil)))
+		h.refused(second(put("random", nil)), client.CodeRoomFixed)
+		_, err := h.PatchRoom(h.ctx(), tourDate, map[string]any{"mode": "random"})
+		h.refused(err, client.CodeRoomFixed)
+
+		room, err := put("random", &later)
+		h.ok(err)
+		if room.Phase != "pre_queue" {
+			t.Errorf("after the mode %s, the room is in the phase %s", mode, room.Phase)
+		}
+	}
+}
+
+func TestARoomWithoutAPendingDrawOpensWithoutATime(t *testing.T) {
+	h := newTour(t)
+	// The first "random" finds no planned draw, and the second finds a room that has drawn.
+	for _, mode := range []string{"closed", "random", "closed", "random"} {
+		room, err := h.PutRoom(h.ctx(), tourDate, client.RoomSettings{Mode: mode})
+		h.ok(err)
+		if mode == "random" && room.Phase != "selling" {
+			t.Errorf("the room is in the phase %s", room.Phase)
+		}
+	}
+}

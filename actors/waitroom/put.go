@@ -49,9 +49,9 @@ func (r *Room) put(nowMillis int64, q *Request, a *Answer) {
 	if a.Field == "" && wary {
 		a.Field, a.Reason = r.forgotten(q.Set, c)
 	}
-	if a.Field == "" && r.keepsDraws && q.Set == 0 && r.drawsEarly(c) {
+	if a.Field == "" && r.keepsDraws && q.Set&SetOpens == 0 && r.drawsEarly(c) {
 		a.Field, a.Reason = "opens_at", "is left out, so the room would open and draw at once: repeat its time, "+
-			"name the present time to open now, or change single settings with PATCH"
+			"or name the present time to open now"
 	}
 	if a.Field != "" {
 		a.Code = CodeFixed
@@ -125,7 +125,12 @@ func (r *Room) forgotten(set Setting, c *Config) (field, reason string) {
 // drawsEarly reports whether c asks for a draw without a time, in a room that is yet to open. Other modes may leave the
 // time out, since programs open a room that way.
 func (r *Room) drawsEarly(c *Config) bool {
-	return c.Mode == ModeRandom && c.OpensMillis == 0 && !r.opened && r.config.OpensMillis > r.nowMillis
+	if c.Mode != ModeRandom || c.OpensMillis != 0 || r.opened {
+		return false
+	}
+
+	hasLostDrawTime := r.lottery && r.config.OpensMillis == 0 // ModeOpen and ModeClosed leave r.lottery as it was
+	return hasLostDrawTime || r.config.OpensMillis > r.nowMillis
 }
 
 // settings makes c the room's settings.

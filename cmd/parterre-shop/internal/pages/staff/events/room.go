@@ -152,7 +152,9 @@ func roomChanges(is *client.Room, wanted *client.RoomSettings) map[string]any {
 	if wanted.Mode != is.Mode {
 		changed["mode"] = wanted.Mode
 	}
-	if !planner.SameTime(wanted.OpensAt, is.OpensAt) {
+	// An empty field means "at once", but the cluster may refuse a draw whose time is only left out.
+	drawsAtOnce := changed["mode"] == "random" && wanted.OpensAt == nil
+	if drawsAtOnce || !planner.SameTime(wanted.OpensAt, is.OpensAt) {
 		changed["opens_at"] = wanted.OpensAt
 	}
 	if wanted.MaxInside != is.MaxInside {
