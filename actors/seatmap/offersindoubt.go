@@ -1,6 +1,9 @@
 package seatmap
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // This file keeps the offers that a restored cluster has inherited from finding buyers. A restore may have lost an
 // offer's withdrawal, and nothing tells which offer that is. So all of them are "in doubt" until they end.
@@ -49,10 +52,8 @@ func (m *Map) checkOffersBeforeRetake(d *decision, p *picks) Code {
 
 // reachesOfferInDoubt reports whether a sale of the picked places, which are free, would end an offer in doubt.
 func (m *Map) reachesOfferInDoubt(p *picks) bool {
-	for _, slot := range p.slots {
-		if o := m.offers.find(m.ticketOf(slot)); o != nil && m.isInDoubt(o) {
-			return true
-		}
+	if slices.ContainsFunc(p.slots, m.isOfferedInDoubt) {
+		return true
 	}
 
 	taken := map[uint32]int{}
@@ -62,11 +63,22 @@ func (m *Map) reachesOfferInDoubt(p *picks) bool {
 	return m.endsStandingOfferInDoubt(taken)
 }
 
-// checkOffersBeforeConfirm refuses to confirm a held hold that would resell a standing offer in doubt. Nobody can
-// withdraw the offer of a held seat. But a hold in an area names no offer, so the oldest may have been withdrawn.
+// checkOffersBeforeConfirm refuses to confirm a held hold that would resell an offer in doubt. The restore may have lost
+// a change of this hold or the end of another, after which the seller could withdraw the offer.
 func (m *Map) checkOffersBeforeConfirm(d *decision, h *hold) Code {
-	if h.firstClaim == none || d.req.Overrides() {
+	if d.req.Overrides() || !m.holdsOfferInDoubt(h) {
 		return CodeOK
+	}
+	return d.refuse(CodeNotOnSale, "The hold needs a place that was offered for resale before a restore. "+
+		"Its owner may have withdrawn the offer. Give the payment back, and release the hold.")
+}
+
+// holdsOfferInDoubt reports whether the confirmation of a held hold would end an offer in doubt.
+func (m *Map) holdsOfferInDoubt(h *hold) bool {
+	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
+		if m.isOfferedInDoubt(slot) {
+			return true
+		}
 	}
 
 	taken := map[uint32]int{}
@@ -74,12 +86,12 @@ func (m *Map) checkOffersBeforeConfirm(d *decision, h *hold) Code {
 		c := m.claims.at(i)
 		taken[c.place] += int(c.quantity)
 	}
-	if !m.endsStandingOfferInDoubt(taken) {
-		return CodeOK
-	}
+	return m.endsStandingOfferInDoubt(taken)
+}
 
-	return d.refuse(CodeNotOnSale, "The hold needs a standing place that was offered for resale before a restore. "+
-		"Its owner may have withdrawn the offer. Give the payment back, and release the hold.")
+func (m *Map) isOfferedInDoubt(slot uint32) bool {
+	o := m.offers.find(m.ticketOf(slot))
+	return o != nil && m.isInDoubt(o)
 }
 
 // endsStandingOfferInDoubt reports whether a sale of free or held standing places would end an offer in doubt. taken

@@ -78,13 +78,19 @@ func TestALatePaymentAfterARestoreGetsOnlyFreshStandingPlaces(t *testing.T) {
 	e.wantOffered(2)
 }
 
-func TestALiveHoldOnAnOfferedSeatIsConfirmedAfterARestore(t *testing.T) {
+// Bob may have changed his hold to another seat before Ann's withdrawal, and the restore has lost both.
+func TestALiveHoldResellsNoSeatThatWasOfferedBeforeARestore(t *testing.T) {
 	e := newExchange(t)
 	e.annOffers(seats("A-1-1"))
-	bob := e.ok(holdFor("bob", seats("A-1-1"))).ID
+	bob := e.ok(holdFor("bob", seats("A-1-1", "A-1-2"))).ID
+	fresh := e.ok(holdFor("eve", seats("A-1-3"))).ID
 	e.restore()
 
-	e.ok(Request{Op: OpConfirm, ID: bob})
+	e.want(CodeNotOnSale, Request{Op: OpConfirm, ID: bob})
+	e.ok(Request{Op: OpConfirm, ID: fresh})
+	e.wantOffered(1)
+
+	e.ok(overriding(Request{Op: OpConfirm, ID: bob}))
 	e.wantOffered(0)
 	e.ok(inState(SaleOn))
 }

@@ -261,7 +261,7 @@ export class Operations extends Transport {
     return this.list("orders", { method: "GET", route: "/v1/events/{event}/orders", names: { event }, query, ...options });
   }
 
-  /** Confirm a hold as an order. Call this when the payment has arrived. An open hold can be confirmed in every state of the sale, unless it would resell a standing place that was offered before a restore. A released hold is never sold. An expired hold is sold with if_expired=retake, if its places are still free and within the buyer's limits. More than 30 minutes after the deadline, they must not cost more than they did. A partner's retake succeeds only where the partner could hold the places anew. */
+  /** Confirm a hold as an order. Call this when the payment has arrived. An open hold can be confirmed in every state of the sale, unless it would resell a ticket that was offered before a restore. A released hold is never sold. An expired hold is sold with if_expired=retake, if its places are still free and within the buyer's limits. More than 30 minutes after the deadline, they must not cost more than they did. A partner's retake succeeds only where the partner could hold the places anew. */
   confirmHold(event: string, body: S.ConfirmRequest, options?: CallOptions): Promise<S.Order> {
     return this.call({ method: "POST", route: "/v1/events/{event}/orders", names: { event }, body, ...options });
   }
