@@ -223,11 +223,9 @@ func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string
 		return nil, nil
 	}
 
-	seesAll, err := s.seesAllAllotments(ctx)
-	if err != nil {
-		return nil, err
-	}
-	if !seesAll { // any free or held place may be in a hidden allotment, so none is surely fresh
+	// A subscription, unlike an import, may hold from an allotment, which has offers of its own. No answer tells in which
+	// allotment a hold or an offer is, so none of its places is surely fresh.
+	if !p.IsPaidBefore() {
 		return slices.DeleteFunc(slices.Clone(labels), func(label string) bool {
 			_, hasOffer := spare[label]
 			return !hasOffer
@@ -261,16 +259,4 @@ func (s *Sale) withoutFreshPlaces(ctx context.Context, p *Purchase, event string
 		left, hasOffer := spare[label]
 		return !hasOffer || left+gained[label] >= 0
 	}), nil
-}
-
-// seesAllAllotments reports whether the core lists every allotment for the shop's key.
-func (s *Sale) seesAllAllotments(ctx context.Context) (bool, error) {
-	me, err := s.Core.Me(ctx)
-	if client.CodeOf(err) == client.CodeKeyRequired { // the cluster needs no key
-		return true, nil
-	}
-	if err != nil {
-		return false, err
-	}
-	return slices.Contains(me.Roles, "box_office") || slices.Contains(me.Roles, "planner"), nil
 }

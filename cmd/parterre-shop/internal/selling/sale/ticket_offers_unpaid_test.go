@@ -2,13 +2,13 @@ package sale_test
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/selling/sale"
-	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/salestub"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/saletest"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
@@ -172,102 +172,63 @@ func floorPlaces(count int) client.Selection {
 	return client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: count, Type: "season"}}}
 }
 
-// openClub creates two evenings whose area has three open places, and a fourth in an agency's allotment. That place is
-// held, or else free and released to everybody.
-func openClub(t *testing.T, core *client.Client, isReleased bool) {
+// openClub creates two evenings whose area has eight places. At the second evening, four are in a released allotment,
+// and the others are in the order that it returns.
+func openClub(t *testing.T, core *client.Client) *client.Order {
 	t.Helper()
 	ctx := t.Context()
 	_, err := core.PutChart(ctx, "club", client.Drawing(
-		`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 4}]}`))
+		`{"categories": [{"key": "1"}], "areas": [{"key": "Floor", "category": "1", "capacity": 8}]}`))
 	must(t, err)
 
-	one := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 1}}}
-	allotment := client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: one}}
-	if isReleased {
-		allotment.ReleasesAt = &client.Moment{Time: time.Now().Add(-time.Hour)}
-	}
 	for _, event := range []string{"club:a", "club:b"} {
 		_, err := core.PutEvent(ctx, event, client.Settings{
 			Chart: "club", Currency: "CHF", Prices: map[string]int64{"1": 4000}, State: "on_sale",
 			TicketTypes: []client.TicketType{{Key: "adult"}, {Key: "season", Price: new(int64(2500))}},
 		})
 		must(t, err)
-
-		_, err = core.PutAllotment(ctx, event, "agency", allotment)
-		must(t, err)
-		if !isReleased {
-			_, err = core.Hold(ctx, event, client.HoldRequest{Selection: floorPlaces(1), Allotments: []string{"agency"}})
-			must(t, err)
-		}
 	}
-}
 
-// dropBeforeAnOffer holds two open places of the club for a subscriber, who drops one. The third is then offered.
-func dropBeforeAnOffer(t *testing.T, f *saletest.Fair, core *client.Client) *saletest.Counter {
-	t.Helper()
-	p := &sale.Purchase{ID: "p", Event: "club:a"}
-	p.Request.Areas = floorPlaces(2).Areas
-	p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
-	c := f.Start(p)
-	must(t, c.EditCart(t.Context(), c.ID, sale.CartEdit{Remove: floorPlaces(1)}))
-
-	sellAndOffer(t, core, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
-	return c
+	four := client.Selection{Areas: []client.AreaQuantity{{Area: "Floor", Quantity: 4}}}
+	_, err = core.PutAllotment(ctx, "club:b", "agency", client.AllotmentRequest{
+		Add: &client.AllottedPlaces{Selection: four}, ReleasesAt: &client.Moment{Time: time.Now().Add(-time.Hour)},
+	})
+	must(t, err)
+	crowd, err := core.Sell(ctx, "club:b", client.SaleRequest{Selection: four})
+	must(t, err)
+	return crowd
 }
 
 func TestADroppedStandingPlaceResellsNoOffer(t *testing.T) {
-	for _, rival := range []string{"stays away", "holds", "buys"} {
-		t.Run("a rival "+rival, func(t *testing.T) {
+	for _, isOffered := range []bool{false, true} {
+		t.Run(fmt.Sprint("offered: ", isOffered), func(t *testing.T) {
 			f, ctx := saletest.NewFair(t), t.Context()
 			core := f.Sale.Core
-			openClub(t, core, false)
-			c := dropBeforeAnOffer(t, f, core)
+			crowd := openClub(t, core)
 
-			var err error
-			switch rival {
-			case "holds":
-				_, err = core.Hold(ctx, "club:b", client.HoldRequest{Buyer: "rival", Selection: floorPlaces(1)})
-			case "buys":
-				_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
-			}
-			must(t, err)
-			wantOneOffer(t, core, "club:b")
-
-			c.Buys()
-			if rival == "buys" {
-				c.IsUndone(client.CodeSeatUnavailable)
-			} else {
+			p := &sale.Purchase{ID: "p", Event: "club:a"}
+			p.Request.Areas = floorPlaces(2).Areas
+			p.Request.Season = &sale.SeasonRequest{Group: "club", Type: "season", Events: []string{"a", "b"}}
+			c := f.Start(p)
+			must(t, c.EditCart(ctx, c.ID, sale.CartEdit{Remove: floorPlaces(1)}))
+			if !isOffered {
+				c.Buys()
 				f.Has(c, 2, 5000, 0, "")
+				return
 			}
-			wantOneOffer(t, core, "club:b")
-		})
-	}
-}
 
-func TestADroppedStandingPlaceResellsNoOfferWithASellersKey(t *testing.T) {
-	for name, isReleased := range map[string]bool{"an agency holds a place": false, "an allotment is released": true} {
-		t.Run(name, func(t *testing.T) {
-			f, ctx := saletest.NewFair(t), t.Context()
-			openClub(t, f.Sale.Core, isReleased)
-
-			boss, err := f.Sale.Core.PutKey(ctx, "boss", client.KeySettings{Roles: []string{"operator", "box_office", "planner"}})
+			// The subscriber holds two places of the allotment. Its other two are sold, and one of them is offered.
+			// The open places that become free do not protect that offer.
+			sellAndOffer(t, core, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
+			_, err := core.Sell(ctx, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
 			must(t, err)
-			core := f.Sale.Core.As(boss.Secret)
-			seller, err := core.PutKey(ctx, "shop", client.KeySettings{Roles: []string{"seller"}})
-			must(t, err)
-			_, err = core.SetAccess(ctx, "on")
-			must(t, err)
-			f.Sale.Core = core.As(seller.Secret)
-			f.Sale.Catalog = salestub.Catalog{Core: f.Sale.Core}
-
-			c := dropBeforeAnOffer(t, f, core)
-			_, err = core.Sell(ctx, "club:b", client.SaleRequest{Selection: floorPlaces(1)})
+			_, err = core.Cancel(ctx, "club:b", crowd.Order, client.CancelRequest{})
 			must(t, err)
 			wantOneOffer(t, core, "club:b")
 
 			c.Buys()
-			wantOneOffer(t, core, "club:b")
 			c.IsUndone(client.CodeSeatUnavailable)
+			wantOneOffer(t, core, "club:b")
 		})
 	}
 }
