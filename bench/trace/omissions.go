@@ -16,7 +16,7 @@ const (
 	OmitsRooms
 	OmitsBlockedPlaces
 	OmitsChangedSettings
-	OmitsOverrides    // the box office passed over a rule, or a request had a limit of its own
+	OmitsOverrides    // the box office passed over a rule, or a request had a limit or condition of its own
 	OmitsPriceLimits  // bounds of best available
 	OmitsEnd          // a merged file was cut off
 	OmitsEarlierSales // places were held or sold before the file began; only events have it
