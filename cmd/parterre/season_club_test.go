@@ -203,7 +203,7 @@ func (c *club) through(handle func(r *http.Request, pass func())) *club {
 func isBatch(r *http.Request) bool { return r.URL.Path == "/v1/batch" }
 
 // syncUntilKilled runs the command as a process, and kills it when its first batch is decided but not answered. That
-// batch waits until meanwhile has returned.
+// batch waits until meanwhile has returned. The trial of a handover does not count.
 func (c *club) syncUntilKilled(meanwhile func()) {
 	c.Helper()
 	arrived := make(chan func(), 1)
@@ -222,6 +222,11 @@ func (c *club) syncUntilKilled(meanwhile func()) {
 		}
 		*r = *r.WithContext(c.Context())
 		r.Body = io.NopCloser(bytes.NewReader(body))
+		if isTrial := bytes.Contains(body, []byte("if_cancelled")) && !bytes.Contains(body, []byte(`"cancel"`)); isTrial {
+			pass()
+			return
+		}
+
 		select {
 		case arrived <- pass:
 		default:

@@ -4,13 +4,18 @@ package main
 // that a refused cancellation leads to no sale.
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"sync"
 	"testing"
 
+	"github.com/parterre/parterre/actors/feature"
+	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
 const saysKept = "keeps the place from other buyers"
@@ -92,20 +97,53 @@ var handoverStories = map[string]func(c *club){
 		c.syncWith(cli.ExitFailure, client.CodeAlreadyInside)
 		c.wantTickets("m1", "ann=Kop")
 	},
-	"a seat is not freed while its sale waits for another problem": func(c *club) {
+	"a card is replaced although another seat of its order has a problem": func(c *club) {
 		ann := c.sell("season", "ann", seatsNamed("A-1-1", "A-1-2"))
 		c.sync(2, 0)
-		paid := c.addGuest(ann, "A-1-8")
-		second := *ann
-		second.Places = ann.Places[1:]
+		c.addGuest(ann, "A-1-8")
 		c.pass(ann, "bob")
-		c.pass(&second, "bob")
+		ann.Places = ann.Places[1:]
+		c.pass(ann, "ann")
+		c.besideFans(seatsNamed("A-1-2")).syncWith(cli.ExitFailure, "Orders: 1 sold, 1 cancelled.")
+	},
+	"a seat is not freed while the match lacks its ticket type": func(c *club) {
+		setTypes := func(types ...client.TicketType) {
+			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{TicketTypes: types}))
+		}
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		c.cancel(ann)
+		c.sell("season", "bob", client.Selection{Tickets: []client.SeatTicket{{Seat: "A-1-1", Type: "child"}}})
+		setTypes(client.TicketType{Key: "adult"})
 		c.syncWith(cli.ExitFailure, saysKept, "--dry-run")
-		c.besideFans(seatsNamed("A-1-2")).syncWith(cli.ExitFailure, saysKept)
+		c.besideFans(seatsNamed("A-1-1")).syncWith(cli.ExitFailure, `lacks the ticket type "child"`)
 
-		c.cancel(paid)
-		c.sync(2, 1)
-		c.wantTickets("m1", "bob=A-1-1 bob=A-1-2")
+		setTypes(client.TicketType{Key: "adult"}, client.TicketType{Key: "child"})
+		c.sync(1, 1)
+	},
+	"a seat is not freed for a sale that is refused by itself": func(c *club) {
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		c.pass(ann, "bob")
+		c.through(func(r *http.Request, pass func()) {
+			if isBatch(r) {
+				body, err := io.ReadAll(r.Body)
+				noError(c.T, err)
+				body = bytes.ReplaceAll(body, []byte(`"bob"`), []byte(`12345`))
+				r.Body = io.NopCloser(bytes.NewReader(body))
+			}
+			pass()
+		}).syncWith(cli.ExitFailure, saysKept)
+		c.sync(1, 1)
+	},
+	"a sale that was refused before gets a freed place with its next key": func(c *club) {
+		ann := c.sell("season", "ann", terrace(1))
+		c.sync(1, 0)
+		c.sell("season", "bob", terrace(1))
+		c.beforeFirstBatch(func() { c.sell("m1", "crowd", terrace(99)) }).syncWith(cli.ExitFailure, client.CodeNotEnoughSeats)
+
+		c.cancel(ann)
+		c.besideFans(terrace(1)).syncWith(cli.ExitOK, "Orders: 1 sold, 1 cancelled.")
 	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
@@ -122,6 +160,26 @@ var handoverStories = map[string]func(c *club){
 }
 
 func TestSeasonSyncHandsPlacesOver(t *testing.T) { playWithOffers(t, handoverStories) }
+
+func TestSeasonSyncHandsAPlaceOverInTwoRequestsDuringAnUpgrade(t *testing.T) {
+	t.Parallel()
+	const level = int(feature.Offers) - 1
+	cluster, err := nodes.Start(nodes.Options{
+		Binary: testbuild.Program(t, "parterre", testbuild.Faults), Dir: shortTempDir(t), Count: 1,
+		PrefixOf: func(string) []string { return []string{"env", fmt.Sprint("FAULTS_FEATURE_LEVEL=", level)} },
+	})
+	noError(t, err)
+	t.Cleanup(func() { noError(t, cluster.Close()) })
+	api, err := client.New(client.Options{Endpoints: cluster.Endpoints(), Attempts: 1_000})
+	noError(t, err)
+	t.Cleanup(api.Close)
+	waitLevel(t, api, level)
+
+	c := newClub(t, &processes{Cluster: cluster, api: api}, "fc", "m1")
+	c.shiftMembers(2)
+	c.sync(2, 2)
+	c.wantTickets("m1", "member-1=A-1-2 member-2=A-1-1")
+}
 
 // shiftMembers syncs some members, and then gives each of them the season seat of the next.
 func (c *club) shiftMembers(count int) {
@@ -149,8 +207,12 @@ func (c *club) besideFans(places ...client.Selection) *club {
 
 		for _, place := range places {
 			sale := client.SaleRequest{Buyer: "fan", Selection: place, Allotments: []string{"season"}, Override: true}
-			for err := error(nil); err == nil; {
+			var err error
+			for err == nil {
 				_, err = c.api.Sell(c.Context(), c.event("m1"), sale)
+			}
+			if code := client.CodeOf(err); code != client.CodeSeatUnavailable && code != client.CodeNotEnoughSeats {
+				c.Errorf("a fan gets %v", err)
 			}
 		}
 	})

@@ -291,17 +291,30 @@ func TestSeasonSync(t *testing.T) {
 func TestSeasonSyncNeedsTheRoleBoxOffice(t *testing.T) {
 	p := startNodes(t, 1)
 	c := newClub(t, p, "fc", "m1")
-	c.sell("season", "ann", seatsNamed("A-1-1", "A-1-2"))
+	ann := c.sell("season", "ann", seatsNamed("A-1-1", "A-1-2"))
 	keyFile := func(role string) string {
 		_, secret, _ := call(t, "key", "make", role, "--role", role, "--events", "fc:*", "--allotments", "season",
 			"--data", p.Nodes[0].Dir)
 		return file(t, secret)
 	}
 
-	c.syncWith(cli.ExitFailure, "m1: not synced: 403", "--key-file", keyFile("seller"))
+	seller := keyFile("seller")
 	boxOffice := keyFile("box_office")
-	c.syncWith(cli.ExitFailure, "m1: not synced: 422", "--key-file", boxOffice, "--metadata", "email=a@example.com")
+	syncWrongly := func() {
+		c.syncWith(cli.ExitFailure, "m1: not synced: 403", "--key-file", seller)
+		c.syncWith(cli.ExitFailure, "m1: not synced: 422", "--key-file", boxOffice, "--metadata", "email=a@example.com")
+	}
+
+	syncWrongly()
 	c.sync(2, 0, "--key-file", boxOffice)
+
+	// Both runs could cancel the old order, but must not free a seat that they cannot sell.
+	secret, err := os.ReadFile(boxOffice)
+	noError(t, err)
+	c.api = c.api.As(strings.TrimSpace(string(secret)))
+	c.pass(ann, "bob")
+	syncWrongly()
+	c.sync(1, 1, "--key-file", boxOffice)
 }
 
 // syncTwiceAtOnce runs the command twice. Neither run sends a batch before both have made their plans.

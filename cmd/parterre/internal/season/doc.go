@@ -10,7 +10,8 @@
 //	plan.go         decide what to cancel and to sell; this step asks no node
 //	swaps.go        decide for the tickets that no link leads to, by counting the swapped tickets
 //	places.go       read which places are free, and which of them only through an offer
-//	handover.go     send a sale in one batch with the cancellation that frees its place
+//	heirs.go        find the sales that need the place of a cancelled order
+//	handover.go     send each of those in one batch with its cancellations
 //	send.go         send the other cancellations, and then the sales
 //
 // # Invariants

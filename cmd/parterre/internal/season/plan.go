@@ -14,6 +14,8 @@ type task struct {
 	family *family
 	order  *client.Order // the match's order to cancel; nil in a sale
 	after  []task        // in a sale of a handover: the cancellations that must have succeeded
+	// spentKeys counts the idempotency keys of a sale under which the cluster remembers a refusal.
+	spentKeys int
 }
 
 // freedPlace returns the label of the place that a cancellation frees. Staff may have given the order another place

@@ -27,6 +27,10 @@ type sender struct {
 	match *client.Event
 	free  map[string]int64
 	spare map[string]int64 // as from sparePlaces
+
+	// These have the cancellations and sales that sendHandovers has dealt with.
+	settledOrders map[*client.Order]bool
+	settledSales  map[*ticket]bool
 }
 
 // send carries out a plan, or prints it in a dry run. lastOrder is an order that the plan's list of orders has reached.
@@ -192,10 +196,10 @@ func (s *sender) possibleSales() (possible []task) {
 
 	for _, t := range s.sales {
 		switch {
-		case s.blocked[t.family]:
-			s.report(t, "it waits until the order of an ended season ticket is cancelled")
 		case s.lacksType(t):
 			s.report(t, "the match lacks the ticket type %q", t.Type)
+		case s.blocked[t.family]:
+			s.report(t, "it waits until the order of an ended season ticket is cancelled")
 		case s.free[label(&t.Place)] < 1:
 			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
 		case s.couldResell(t):
@@ -235,46 +239,64 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 		return nil
 	}
 
-	for attempt := 1; len(tasks) > 0; attempt++ {
-		operations := make([]client.Operation, len(tasks))
-		for i, t := range tasks {
-			operations[i] = s.saleOperation(t, attempt)
-		}
-		outcomes, err := s.api.Batch(ctx, operations)
-		if err != nil {
-			return err
-		}
+	sales := make([]*task, len(tasks))
+	for i := range tasks {
+		sales[i] = &tasks[i]
+	}
+	refusals, err := s.sendSales(ctx, sales)
+	if err != nil {
+		return err
+	}
 
-		var again []task
-		for i, t := range tasks {
-			refused := outcomes[i].Err()
-			earlier := earlierAnswer(&outcomes[i])
-			switch {
-			case earlier == answerOK: // another run has sold it, or an attempt whose answer was lost
-			case earlier != "" && attempt < maxKeys:
-				again = append(again, t)
-			case refused == nil:
-				s.result.Sold++
-			case concernsAll(refused):
-				return refused
-			default:
-				s.report(t, "the sale got %v", refused)
-			}
+	for _, t := range tasks {
+		if refused := refusals[t.ticket]; refused != nil {
+			s.report(t, "the sale got %v", refused)
 		}
-		tasks = again
 	}
 	return nil
 }
 
-func (s *sender) saleOperation(t task, attempt int) client.Operation {
-	return client.Operation{Op: client.OpSale, Event: s.match.Event, Key: saleKey(t.Ticket, attempt), Body: s.saleOf(t)}
+// sendSales sends each sale with its first idempotency key that has no remembered refusal, and returns the new refusals.
+func (s *sender) sendSales(ctx context.Context, sales []*task) (map[*ticket]error, error) {
+	refusals := map[*ticket]error{}
+	for len(sales) > 0 {
+		operations := make([]client.Operation, len(sales))
+		for i, t := range sales {
+			operations[i] = s.saleOperation(*t)
+		}
+		outcomes, err := s.api.Batch(ctx, operations)
+		if err != nil {
+			return nil, err
+		}
+
+		var again []*task
+		for i, t := range sales {
+			refused := outcomes[i].Err()
+			earlier := earlierAnswer(&outcomes[i])
+			switch {
+			case earlier == answerOK: // another run has sold it, or an attempt whose answer was lost
+			case earlier != "" && t.spentKeys+1 < maxKeys:
+				t.spentKeys++
+				again = append(again, t)
+			case refused == nil:
+				s.result.Sold++
+			case concernsAll(refused):
+				return nil, refused
+			default:
+				refusals[t.ticket] = refused
+			}
+		}
+		sales = again
+	}
+	return refusals, nil
 }
 
-func saleKey(ticket string, attempt int) string {
-	if attempt == 1 {
-		return "season-" + ticket
+func (s *sender) saleOperation(t task) client.Operation {
+	key := "season-" + t.Ticket
+	if t.spentKeys > 0 {
+		key += fmt.Sprint("-", t.spentKeys+1)
 	}
-	return fmt.Sprintf("season-%s-%d", ticket, attempt)
+	return client.Operation{Op: client.OpSale, Event: s.match.Event, Key: key, Body: s.saleOf(t)}
 }
 
 func (s *sender) saleOf(t task) client.SaleRequest {
