@@ -275,7 +275,8 @@ func (c *restoreConfig) reportOtherClusters(ctx context.Context, out io.Writer, 
 func (c *restoreConfig) fromArchive() bool { return strings.Contains(c.from, "://") }
 
 // printEnd prints three warnings about the end of the log that are easy to miss. An --at after that end excludes
-// nothing. The log's time may be ahead of the clock. An archive lacks the last orders of nodes that were killed.
+// nothing. The log's time may be ahead of the clock. An archive lacks the last orders of nodes that were killed, and a
+// data directory may be an older copy.
 func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMillis int64) {
 	newest := int64(0)
 	for _, r := range all {
@@ -298,7 +299,13 @@ func (c *restoreConfig) printEnd(out io.Writer, all []*cluster.Rebuilt, untilMil
 			"the former nodes, or in a cluster that was made from this one: 'parterre backup list' shows all clusters.\n"+
 			"If a directory survives, list its orders too: parterre restore --from DIR --at %s\n",
 			formatMoment(newest), c.suggestedAt(newest))
+		return
 	}
+
+	fmt.Fprintf(out, "THIS DATA DIRECTORY ENDS AT %s. This command knows nothing after that time.\n"+
+		"If the cluster has an archive, it may have later orders: 'parterre restore --from ARCHIVE' prints its end.\n"+
+		"Unless the archive ends earlier, restore the archive instead, or a seat could be sold twice.\n",
+		formatMoment(newest))
 }
 
 // suggestedAt returns the value of --at with which a second restore lists the orders of a surviving data directory. The

@@ -18,6 +18,16 @@ func TestRestoreAdvisesACommandThatRuns(t *testing.T) {
 	}
 }
 
+func TestARestoreFromADirectorySaysThatAnArchiveMayHaveLaterOrders(t *testing.T) {
+	var out strings.Builder
+	(&restoreConfig{from: "/mnt/copy"}).printEnd(&out, nil, 0)
+	for _, want := range []string{"DIRECTORY ENDS AT " + formatMoment(0), "restore the archive instead"} {
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("the output lacks %q: %s", want, &out)
+		}
+	}
+}
+
 func TestLaterOrdersHaveNoFormulas(t *testing.T) {
 	later, out := &laterOrders{changes: []client.Change{{At: time.Now(), Buyer: "=1+1"}}}, &strings.Builder{}
 	if err := later.print(out, "csv"); err != nil || !strings.Contains(out.String(), ",'=1+1,") {
