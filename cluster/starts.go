@@ -140,6 +140,7 @@ func (s *starts) checkNotCopied() error {
 		Problem: fmt.Sprintf("the data folder %s is a copy, not the one that this node was last started from", s.dir),
 		Remedy: "An older copy has forgotten votes and orders, and a seat could be sold twice: never start it; " +
 			"replace the node under a new name (`parterre member`). " +
+			"If no member is left, use `parterre restore`. " +
 			"Only if you moved the folder after the node's last stop, and will never start the original again: " +
 			"`parterre moved --data " + s.dir + "`, then start the node",
 	}

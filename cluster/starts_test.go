@@ -51,7 +51,8 @@ func TestACopyOfADirectoryIsRefusedByItsPlace(t *testing.T) {
 	c := withOlderCopy(t)
 	c.Kill(0)
 	c.Kill(1)
-	wantStartError(t, c.StartNode(within(t, long), 2), "is a copy", "never start it", "parterre moved --data "+c.Dir(2))
+	wantStartError(t, c.StartNode(within(t, long), 2), "is a copy", "never start it", "parterre moved --data "+c.Dir(2),
+		"If no member is left, use `parterre restore`")
 }
 
 func TestAMovedDirectoryIsTakenOnceItsOperatorSaysSo(t *testing.T) {
