@@ -82,7 +82,15 @@ func TestRecoverRepeatsTheErasuresThatABackupLacks(t *testing.T) {
 
 	s.recovers("--yes", ".erasures: 1")
 	s.hasBuyers(0)
-	s.recovers("--yes", ".erasures: 0")
+	s.recovers("--yes", ".erasures: 0", "an earlier start of the shop")
+}
+
+func TestRecoverSaysThatTheFolderOfErasuresIsMissing(t *testing.T) {
+	s := eraseAndRestore(t)
+	e2e.Succeeds(t, os.RemoveAll(personaldata.ErasuresFolder(s.db.Keys)))
+
+	s.recovers("--yes", ".erasures is missing", "nobody was ever erased", "notes were lost")
+	s.hasBuyers(1)
 }
 
 // The check of the carts can restore purchases, which would keep the next run from repeating the erasure.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/personaldata"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/base/store"
@@ -41,7 +43,19 @@ func (c *recovering) repeatErasures(ctx context.Context, db *store.Store) error 
 	if err != nil {
 		return fmt.Errorf("%w. Erased people may be back: run the same command again", err)
 	}
-	fmt.Fprintf(c.out, "Erasures repeated from %s: %d\n", personaldata.ErasuresFolder(db.Keys), len(lost.Due))
+
+	folder := personaldata.ErasuresFolder(db.Keys)
+	if _, err := os.Stat(folder); errors.Is(err, fs.ErrNotExist) {
+		fmt.Fprintf(c.out, "No erasure is repeated, since the folder %s is missing.\n"+
+			"Either nobody was ever erased, or the notes were lost or never written here. In that case, erased people\n"+
+			"may be back: put the folder back and run this command again, or run parterre-shop erase for each of them.\n",
+			folder)
+		return nil
+	}
+
+	fmt.Fprintf(c.out, "Erasures that this run has repeated from %s: %d\n"+
+		"That number leaves out erasures that an earlier start of the shop, or an earlier run, has already repeated.\n",
+		folder, len(lost.Due))
 	return nil
 }
 
