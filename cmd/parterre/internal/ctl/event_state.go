@@ -60,16 +60,32 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 
 	versions, err := c.check(ctx, api, state, events)
 	if err != nil {
-		return fmt.Errorf("%w\nNo event was changed", err)
+		code, cause := c.explain(ctx, err)
+		return &cli.Error{Code: code, Err: fmt.Errorf("%w\nNo event was changed", cause)}
 	}
 
 	for i, event := range events {
 		if err := c.setOne(ctx, api, state, event, versions[event]); err != nil {
-			return withUntried(fmt.Errorf("%s: %w", event, err), events[i+1:])
+			code, cause := c.explain(ctx, fmt.Errorf("%s: %w", event, err))
+			if code == cli.ExitUnreachable {
+				cause = fmt.Errorf("%w\nThe event %s may or may not have its new state", cause, event)
+			}
+			return &cli.Error{Code: code, Err: withUntried(cause, events[i+1:])}
 		}
 		fmt.Fprintln(out, event, state)
 	}
 	return nil
+}
+
+// explain returns an error's exit code and final text. A caller must add its own text afterwards, and put the result
+// into a new cli.Error: asFailure replaces the text of a timeout, and cli.Run prints nothing from around a cli.Error.
+func (c *stateConfig) explain(ctx context.Context, err error) (code int, cause error) {
+	if coded, hasExitCode := errors.AsType[*cli.Error](err); hasExitCode {
+		return coded.Code, err
+	}
+
+	failure := c.asFailure(ctx, err)
+	return failure.Code, failure.Err
 }
 
 // withUntried adds to an error the events that the command has not reached.

@@ -147,3 +147,46 @@ func TestAPauseNamesEachEventThatItLeavesOnSale(t *testing.T) {
 		}
 	}
 }
+
+func TestAFailedChangeOfStateSaysWhichEventsItHasLeft(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body) // until then, the server does not notice that the client has left
+		isStrong := r.URL.Query().Get("consistency") == "strong"
+		switch request := r.Method + " " + path.Base(r.URL.Path); {
+		case request == "GET silent", request == "PATCH slow":
+			<-r.Context().Done()
+		case request == "GET storm", request == "GET racing" && isStrong:
+			fmt.Fprint(w, `{"state":"cancelled"}`)
+		case request == "PATCH racing":
+			w.Header().Set("Content-Type", "application/problem+json")
+			w.WriteHeader(http.StatusConflict)
+			fmt.Fprintf(w, `{"status":409,"code":%q}`, client.CodeVersionChanged)
+		default:
+			fmt.Fprint(w, "{}")
+		}
+	}))
+	defer node.Close()
+
+	for _, test := range []struct {
+		words string
+		code  int
+		says  []string
+	}{
+		{"slow opera --timeout 2s", cli.ExitUnreachable, []string{"no answer", "slow may", "not tried: opera"}},
+		{"silent opera --timeout 2s", cli.ExitUnreachable, []string{"no answer", "No event was changed"}},
+		{"opera storm", cli.ExitFailure, []string{"refunded: storm", "No event was changed"}},
+		{"racing opera", cli.ExitFailure, []string{"refunded: racing", "not tried: opera"}},
+	} {
+		var out strings.Builder
+		std := cli.Streams{Out: &out, Err: &out}
+		code := cli.Run(t.Context(), newState(std), strings.Fields("on_sale "+test.words+" --endpoints "+node.URL), std)
+		if code != test.code {
+			t.Errorf("%s: exit code %d, want %d: %s", test.words, code, test.code, &out)
+		}
+		for _, text := range test.says {
+			if !strings.Contains(out.String(), text) {
+				t.Errorf("%s: the output lacks %q: %s", test.words, text, &out)
+			}
+		}
+	}
+}
