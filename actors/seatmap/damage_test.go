@@ -254,9 +254,15 @@ func FuzzRestoreInside(f *testing.F) {
 		if again.code(coder.NewReader(bytes.NewReader(damaged), ErrDamaged), new(uint64)) != nil || again.rebuild() != nil {
 			return
 		}
-		var ans Answer
+
+		// The receipts are copied first, since a request at a damaged time can make the map forget some.
+		var receipts []receipt
 		for i := range again.changes.records.Count() {
-			r := again.changes.records.At(again.changes.records.Head + i)
+			receipts = append(receipts, *again.changes.records.At(again.changes.records.Head + i))
+		}
+
+		var ans Answer
+		for _, r := range receipts {
 			again.Do(r.atMillis, &Request{Op: OpRelease, Key: r.key, Fingerprint: r.fingerprint}, &ans)
 		}
 		if err := again.Check(); err != nil {
