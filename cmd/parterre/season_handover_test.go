@@ -4,9 +4,7 @@ package main
 // that a refused cancellation leads to no sale.
 
 import (
-	"bytes"
 	"fmt"
-	"io"
 	"net/http"
 	"sync"
 	"testing"
@@ -121,19 +119,18 @@ var handoverStories = map[string]func(c *club){
 		setTypes(client.TicketType{Key: "adult"}, client.TicketType{Key: "child"})
 		c.sync(1, 1)
 	},
-	"a seat is not freed for a sale that is refused by itself": func(c *club) {
+	"a seat is not freed for a sale that lacks a required buyer": func(c *club) {
+		requireBuyer := func(is bool) {
+			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{BuyerRequired: &is}))
+		}
 		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
 		c.sync(1, 0)
-		c.pass(ann, "bob")
-		c.through(func(r *http.Request, pass func()) {
-			if isBatch(r) {
-				body, err := io.ReadAll(r.Body)
-				noError(c.T, err)
-				body = bytes.ReplaceAll(body, []byte(`"bob"`), []byte(`12345`))
-				r.Body = io.NopCloser(bytes.NewReader(body))
-			}
-			pass()
-		}).syncWith(cli.ExitFailure, saysKept)
+		c.cancel(ann)
+		c.sell("season", "", seatsNamed("A-1-1"))
+		requireBuyer(true)
+		c.besideFans(seatsNamed("A-1-1")).syncWith(cli.ExitFailure, saysKept)
+
+		requireBuyer(false)
 		c.sync(1, 1)
 	},
 	"a sale that was refused before gets a freed place with its next key": func(c *club) {
