@@ -142,6 +142,31 @@ var handoverStories = map[string]func(c *club){
 		c.cancel(ann)
 		c.besideFans(terrace(1)).syncWith(cli.ExitOK, "Orders: 1 sold, 1 cancelled.")
 	},
+	"a standing place is not exchanged for an offer of another allotment": func(c *club) {
+		both := []string{"--allotment", "season,wheels"}
+		c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels",
+			client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: terrace(2)}}))
+		seller := c.sell("m1", "seller", terrace(1))
+		c.sell("m1", "crowd", terrace(99))
+		ann := c.sell("season", "ann", terrace(2))
+		c.sync(2, 0, both...)
+		c.offer(seller)
+
+		bob := c.pass(ann, "bob")
+		c.sync(1, 1, both...)
+
+		// Now both allotments have a free place, so the run cannot tell which of them a cancellation refills.
+		c.ok(c.api.CancelTickets(c.Context(), ann.Event, ann.Order, []string{ann.Places[1].Ticket}))
+		c.sync(0, 1, both...)
+		c.pass(bob, "cy")
+		c.syncWith(cli.ExitFailure, "free places in several allotments", both...)
+
+		places, err := c.api.Availability(c.Context(), c.event("m1"), client.Strong())
+		noError(c.T, err)
+		if places.Offered != 1 {
+			c.Errorf("%d offers are left", places.Offered)
+		}
+	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
 			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{State: state}))

@@ -72,6 +72,10 @@ func (s *sender) whyWaiting(h *handover) string {
 	if at := slices.IndexFunc(h.sales, s.mustWait); at >= 0 {
 		return untilSold(h.sales[at])
 	}
+	if slices.ContainsFunc(h.sales, func(t task) bool { return s.isAmbiguous(t.Area) }) {
+		return "while an area has offers, and free places in several allotments. " +
+			"Cancel that order, and sell its place yourself"
+	}
 	if len(h.cancellations) > maxBatch && s.match.State == "on_sale" {
 		return fmt.Sprintf("while the match is on sale, since more than %d members take each other's places. "+
 			"Pause the match for one run", maxBatch)

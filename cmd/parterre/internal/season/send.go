@@ -26,7 +26,7 @@ type sender struct {
 	*plan
 	match *client.Event
 	free  map[string]int64
-	spare map[string]int64 // as from sparePlaces
+	offeredPlaces
 
 	// These have the cancellations and sales that sendHandovers has dealt with.
 	settledOrders map[*client.Order]bool
@@ -40,7 +40,7 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 		if s.free, err = s.freePlaces(ctx, s.match.Event); err != nil {
 			return err
 		}
-		if s.spare, err = s.sparePlaces(ctx, s.match.Event); err != nil {
+		if s.offeredPlaces, err = s.readOfferedPlaces(ctx, s.match.Event); err != nil {
 			return err
 		}
 
@@ -153,7 +153,9 @@ func (s *sender) release(o *client.Order) {
 	if s.free != nil && !isOffered(o) {
 		s.free[place]++
 	}
-	s.addSpare(place, 1)
+	if !s.isAmbiguous(place) {
+		s.addSpare(place, 1)
+	}
 }
 
 // addSpare changes the number of spare places, if a place has offers.
@@ -167,7 +169,7 @@ func (s *sender) addSpare(place string, count int64) {
 // order has freed, in this run or an earlier one. Such a sale adds no ticket to the area, so it needs no spare place.
 func (s *sender) inheritsStandingPlace(t task) bool {
 	source := s.source(t.ticket)
-	if t.Area == "" || source == nil {
+	if t.Area == "" || source == nil || s.isAmbiguous(t.Area) {
 		return false
 	}
 
@@ -302,8 +304,8 @@ func (s *sender) saleOperation(t task) client.Operation {
 func (s *sender) saleOf(t task) client.SaleRequest {
 	zero := new(int64)
 	sale := client.SaleRequest{
-		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true, Allotments: s.Allotments,
-		Metadata: s.Metadata,
+		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true,
+		Allotments: s.emptyFirst(s.Allotments, t.Area), Metadata: s.Metadata,
 	}
 	for _, cancellation := range t.after {
 		sale.IfCancelled = append(sale.IfCancelled, cancellation.order.Order)
