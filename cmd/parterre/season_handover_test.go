@@ -102,6 +102,7 @@ var handoverStories = map[string]func(c *club){
 		c.pass(ann, "bob")
 		ann.Places = ann.Places[1:]
 		c.pass(ann, "ann")
+		c.syncWith(cli.ExitFailure, "1 to sell, 1 to cancel", "--dry-run")
 		c.besideFans(seatsNamed("A-1-2")).syncWith(cli.ExitFailure, "Orders: 1 sold, 1 cancelled.")
 	},
 	"a seat is not freed while the match lacks its ticket type": func(c *club) {

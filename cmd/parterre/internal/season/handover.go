@@ -87,22 +87,7 @@ func untilSold(sale task) string {
 	return fmt.Sprintf("until the season ticket %s can get its order", sale.Ticket)
 }
 
-// mustWait reports whether an heir cannot be sold in this run. Another problem of its family does not stop a ticket
-// whose predecessor's orders are all cancelled with it, since that ticket cannot be one too many.
-func (s *sender) mustWait(heir task) bool {
-	if s.lacksType(heir) {
-		return true
-	}
-	if !s.blocked[heir.family] {
-		return false
-	}
-
-	staysValid := func(o *client.Order) bool {
-		return len(o.Places) > 0 && !slices.ContainsFunc(heir.after, func(t task) bool { return t.order == o })
-	}
-	source := s.source(heir.ticket)
-	return source == nil || slices.ContainsFunc(s.orders[source.Ticket], staysValid)
-}
+func (s *sender) mustWait(sale task) bool { return s.lacksType(sale) || s.isBlocked(sale) }
 
 // holdBack reports the cancellations of a handover in place of sending them.
 func (s *sender) holdBack(h *handover, reason string) {

@@ -31,10 +31,13 @@ type sender struct {
 	// These have the cancellations and sales that sendHandovers has dealt with.
 	settledOrders map[*client.Order]bool
 	settledSales  map[*ticket]bool
+
+	cancelled map[*client.Order]bool // in this run, or by a dry run's plan
 }
 
 // send carries out a plan, or prints it in a dry run. lastOrder is an order that the plan's list of orders has reached.
 func (s *sender) send(ctx context.Context, lastOrder string) error {
+	s.cancelled = map[*client.Order]bool{}
 	if len(s.sales) > 0 {
 		var err error
 		if s.free, err = s.freePlaces(ctx, s.match.Event); err != nil {
@@ -149,6 +152,7 @@ func (s *sender) isCancelledByAnotherRun(ctx context.Context, read *client.Order
 
 // release counts the place of a cancelled order as free and spare. An offered place was counted as free before.
 func (s *sender) release(o *client.Order) {
+	s.cancelled[o] = true
 	place := label(&o.Places[0])
 	if s.free != nil && !isOffered(o) {
 		s.free[place]++
@@ -200,7 +204,7 @@ func (s *sender) possibleSales() (possible []task) {
 		switch {
 		case s.lacksType(t):
 			s.report(t, "the match lacks the ticket type %q", t.Type)
-		case s.blocked[t.family]:
+		case s.isBlocked(t):
 			s.report(t, "it waits until the order of an ended season ticket is cancelled")
 		case s.free[label(&t.Place)] < 1:
 			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
@@ -216,6 +220,21 @@ func (s *sender) possibleSales() (possible []task) {
 		}
 	}
 	return possible
+}
+
+// isBlocked reports whether a sale must wait for a problem of its family. It need not if all orders of its predecessor
+// are cancelled, or are its condition, since its ticket then cannot be one too many.
+func (s *sender) isBlocked(sale task) bool {
+	if !s.blocked[sale.family] {
+		return false
+	}
+
+	staysValid := func(o *client.Order) bool {
+		isCondition := slices.ContainsFunc(sale.after, func(t task) bool { return t.order == o })
+		return len(o.Places) > 0 && !s.cancelled[o] && !isCondition
+	}
+	source := s.source(sale.ticket)
+	return source == nil || slices.ContainsFunc(s.orders[source.Ticket], staysValid)
 }
 
 // lacksType reports whether the match lacks the ticket type of a sale.
