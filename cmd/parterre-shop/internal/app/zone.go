@@ -12,7 +12,7 @@ const maxShiftsLogged = 10
 
 const shiftAdvice = "the time zone has changed, so coming performances are shown at another time of day. If their " +
 	"earlier times are right, go back to the earlier --time-zone, and enter their own time zone on their page Times " +
-	"before you change it again"
+	"before you change it again. If you have just gone back, ignore this"
 
 // checkZone compares the shop's time zone with the one that it has last used. Only a change needs the cluster, and is
 // checked in the background. A failure does not keep the shop from selling, and the next start tries again.
