@@ -148,7 +148,7 @@ var handoverStories = map[string]func(c *club){
 		c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels",
 			client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: terrace(2)}}))
 		seller := c.sell("m1", "seller", terrace(1))
-		c.sell("m1", "crowd", terrace(99))
+		crowd := c.sell("m1", "crowd", terrace(99))
 		ann := c.sell("season", "ann", terrace(2))
 		c.sync(2, 0, both...)
 		c.offer(seller)
@@ -159,8 +159,15 @@ var handoverStories = map[string]func(c *club){
 		// Now both allotments have a free place, so the run cannot tell which of them a cancellation refills.
 		c.ok(c.api.CancelTickets(c.Context(), ann.Event, ann.Order, []string{ann.Places[1].Ticket}))
 		c.sync(0, 1, both...)
-		c.pass(bob, "cy")
+		cy := c.pass(bob, "cy")
 		c.syncWith(cli.ExitFailure, "free places in several allotments", both...)
+
+		// With fresh places beside the offer, nothing waits.
+		c.cancel(crowd)
+		c.sync(1, 1, both...)
+		c.cancel(cy)
+		c.sell("season", "dan", terrace(1))
+		c.sync(1, 1, both...)
 
 		places, err := c.api.Availability(c.Context(), c.event("m1"), client.Strong())
 		noError(c.T, err)

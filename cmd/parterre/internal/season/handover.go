@@ -11,6 +11,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -29,9 +30,10 @@ func (s *sender) sendHandovers(ctx context.Context) error {
 	s.settledSales = map[*ticket]bool{}
 
 	var handovers []*handover
+	spare := maps.Clone(s.spare) // all handovers are judged before the first is sent
 	progress := progress{name: "cancellations with their sales"}
 	for _, h := range joinHandovers(s.cancellations, s.findHeirs()) {
-		if reason := s.whyWaiting(h); reason != "" {
+		if reason := s.whyWaiting(h, spare); reason != "" {
 			s.holdBack(h, reason)
 		} else if !s.DryRun && len(h.cancellations) <= maxBatch {
 			handovers = append(handovers, h)
@@ -67,14 +69,21 @@ func fillBatch(handovers []*handover) (count, cancellations int) {
 	return count, cancellations
 }
 
-// whyWaiting returns until when the cancellations of a handover must wait, or "".
-func (s *sender) whyWaiting(h *handover) string {
+// whyWaiting returns until when the cancellations of a handover must wait, or "". A sale that may not get the freed
+// place needs a spare place, which whyWaiting takes off spare.
+func (s *sender) whyWaiting(h *handover, spare map[string]int64) string {
 	if at := slices.IndexFunc(h.sales, s.mustWait); at >= 0 {
 		return untilSold(h.sales[at])
 	}
-	if slices.ContainsFunc(h.sales, func(t task) bool { return s.isAmbiguous(t.Area) }) {
-		return "while an area has offers, and free places in several allotments. " +
-			"Cancel that order, and sell its place yourself"
+	for _, t := range h.sales {
+		if !s.isAmbiguous(t.Area) {
+			continue
+		}
+		if spare[t.Area] < 1 {
+			return "while an area has offers, and free places in several allotments. " +
+				"Cancel that order, and sell its place yourself"
+		}
+		spare[t.Area]--
 	}
 	if len(h.cancellations) > maxBatch && s.match.State == "on_sale" {
 		return fmt.Sprintf("while the match is on sale, since more than %d members take each other's places. "+
