@@ -121,7 +121,7 @@ func (s *Saved) IsClosed() bool { return s.Values[state] == closed }
 
 // BeginClosed closes a new shop until staff open it. It leaves a shop alone that was opened, or has sold.
 func BeginClosed(ctx context.Context, db *store.Store) error {
-	hasSold, err := HasPurchases(ctx, db)
+	hasSold, err := hasPurchases(ctx, db)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,11 @@ func BeginClosed(ctx context.Context, db *store.Store) error {
 }
 
 // HasPurchases reports whether the shop has any purchase, even an unfinished one.
-func HasPurchases(ctx context.Context, db *store.Store) (bool, error) {
+func (h *House) HasPurchases(ctx context.Context) (bool, error) {
+	return hasPurchases(ctx, h.Post.Store)
+}
+
+func hasPurchases(ctx context.Context, db *store.Store) (bool, error) {
 	var last sql.NullInt64
 	err := db.QueryRowContext(ctx, `select max(created) from purchases`).Scan(&last)
 	return last.Valid, err

@@ -42,7 +42,7 @@ func askAboutZone(v *frame.Visit, zone *time.Location) (isAsked bool, err error)
 // refuseSoldEvents returns a refusal if one of the shifted events has sold tickets. A shop without purchases gets none:
 // it may have joined a cluster that already sells, and has printed no time on a ticket.
 func refuseSoldEvents(v *frame.Visit, shifted []*catalog.Event) error {
-	hasSold, err := shopsettings.HasPurchases(v.R.Context(), v.House.Post.Store)
+	hasSold, err := v.House.HasPurchases(v.R.Context())
 	if err != nil {
 		return err
 	}
