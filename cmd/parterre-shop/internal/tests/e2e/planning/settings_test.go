@@ -207,6 +207,7 @@ func TestAnotherProcessFollowsWhileBothSell(t *testing.T) {
 	s.SetPayments("online", e2e.LiveKey)
 	s.SetMail()
 	e2e.NewBuyer(t).Get(twin.Shop + "/e/" + shoptest.Event).Sees(`name="quantity"`)
+	s.Admin.Sets("/staff/organisation", e2e.Playhouse...) // its time zone would be refused after the first sale
 	const rounds = 3
 	var buying sync.WaitGroup
 	var left atomic.Int32
