@@ -22,6 +22,7 @@ import (
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/e2e"
 	"github.com/parterre/parterre/cmd/parterre-shop/internal/tests/shoptest"
 	"github.com/parterre/parterre/httpapi/client"
+	"github.com/parterre/parterre/internal/testing/poll"
 )
 
 // startTwin runs a second process's shop on the same database, with flags and variables, and returns its address.
@@ -256,6 +257,14 @@ func TestIssuedInvoicesAndClosedMonthsIgnoreTheSettings(t *testing.T) {
 	before := files()
 	_, err := m.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{TimeZone: new("UTC")}) // it has tickets
 	e2e.Succeeds(t, err)
+	poll.For(t, "the list of events to show that zone", func() bool {
+		for e, err := range m.Core.AllEvents(t.Context()) {
+			if err == nil && e.Event == shoptest.Event {
+				return e.TimeZone == "UTC"
+			}
+		}
+		return false
+	})
 	m.Sets("/staff/organisation", append(e2e.Playhouse, "Time zone", "Asia/Tokyo")...)
 	m.Sets("/staff/branding", "Logo (PNG or JPEG)", "cosi.png", "Colour", "#7c2d12")
 	for i, file := range files() {
