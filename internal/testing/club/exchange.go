@@ -21,6 +21,7 @@ type exchange struct {
 	early, late []*seller // the sellers who change their minds before the resales, and during them
 	fans        []*fan    // in the order of the room's line
 	lastFan     *fan      // still holds a seat when the exchange closes
+	overrides   bool      // payments are confirmed with an override
 	position    string    // in the feed; the refunds up to here have been read
 	refunds     []client.Change
 }
@@ -110,6 +111,17 @@ func (c *Club) visit(ctx context.Context, turn int, disturb func(context.Context
 		return c.wantTooLate(ctx, f.hold.Places[0].Seat)
 	}
 	return c.pay(ctx, f)
+}
+
+// WantRestoredHoldRefused checks that the last fan's hold, which is older than a restore, resells nothing by itself. The
+// club then decides to sell that seat, so CloseExchange confirms the hold with an override.
+func (c *Club) WantRestoredHoldRefused() {
+	confirm := client.ConfirmRequest{Hold: c.lastFan.hold.Hold, Reference: "refunded"}
+	_, err := c.api.Confirm(c.t.Context(), c.Derby(), confirm, client.WithKey("refunded"))
+	if client.CodeOf(err) != client.CodeNotOnSale || !client.MustRefund(err) {
+		c.t.Fatalf("a hold from before the restore gets %v, want not_on_sale with a refund", err)
+	}
+	c.overrides = true
 }
 
 // CloseExchange runs `parterre order withdraw --all`, which must wait for the last fan's payment. It then reads the

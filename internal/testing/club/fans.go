@@ -99,7 +99,7 @@ func (c *Club) hold(ctx context.Context, f *fan, pass string) (err error) {
 // pay confirms a fan's hold, and leaves the room.
 func (c *Club) pay(ctx context.Context, f *fan) error {
 	payment := "pay-" + f.buyer
-	confirm := client.ConfirmRequest{Hold: f.hold.Hold, Reference: payment}
+	confirm := client.ConfirmRequest{Hold: f.hold.Hold, Reference: payment, Override: c.overrides}
 	order, err := c.api.Confirm(ctx, c.Derby(), confirm, client.WithKey(payment))
 	if err != nil {
 		return fmt.Errorf("%s pays: %w", f.buyer, err)

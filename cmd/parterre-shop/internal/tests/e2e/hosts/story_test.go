@@ -184,6 +184,7 @@ func (s *story) sellAfter(lost *loss) {
 	s.tout.tryDuringThePause()
 	s.tout.offerAfresh()
 	s.club.FollowFeedFromNow()
+	s.club.WantRestoredHoldRefused()
 	s.club.CloseExchange()
 	for _, o := range s.organisers {
 		o.reopen()
