@@ -7,7 +7,8 @@
 // which answers its owner got. Judge compares that record with sources that know nothing of each other: the gate, the
 // refunds in the change feed, each node's orders, and the relay's tables.
 //
-// If the cluster is restored before CloseExchange, call ReadRefunds before its loss, and FollowFeedFromNow afterwards.
+// If the cluster is restored before CloseExchange, call ReadRefunds before its loss. Afterwards call FollowFeedFromNow
+// and WantRestoredHoldRefused.
 //
 // A step ends the test if it fails, so call it from the test's goroutine. The cluster needs feature level 8 from
 // OpenExchange on.
