@@ -6,6 +6,7 @@ package main
 import (
 	"fmt"
 	"net/http"
+	"strings"
 	"sync"
 	"testing"
 
@@ -129,10 +130,13 @@ var handoverStories = map[string]func(c *club){
 		c.cancel(ann)
 		c.sell("season", "", seatsNamed("A-1-1"))
 		requireBuyer(true)
-		c.besideFans(seatsNamed("A-1-1")).syncWith(cli.ExitFailure, saysKept)
+		out := c.besideFans(seatsNamed("A-1-1")).syncWith(cli.ExitFailure, saysKept)
+		if strings.Contains(out, "m1: sent ") {
+			c.Errorf("the run claims to have sent something:\n%s", out)
+		}
 
 		requireBuyer(false)
-		c.sync(1, 1)
+		c.syncWith(cli.ExitOK, "m1: sent 1 of 1 cancellations with their sales")
 	},
 	"a sale that was refused before gets a freed place with its next key": func(c *club) {
 		ann := c.sell("season", "ann", terrace(1))

@@ -52,7 +52,8 @@ func (s *sender) sendHandovers(ctx context.Context) error {
 		}
 
 		handovers = handovers[count:]
-		s.advance(&progress, cancellations)
+		progress.total -= cancellations - len(ready.cancellations) // those whose trial has failed were not sent
+		s.advance(&progress, len(ready.cancellations))
 	}
 
 	s.cancellations = slices.DeleteFunc(s.cancellations, func(t task) bool { return s.settledOrders[t.order] })

@@ -87,7 +87,7 @@ type progress struct {
 func (s *sender) advance(p *progress, tasks int) {
 	steps := p.sent / progressStep
 	p.sent += tasks
-	if !s.DryRun && (p.sent/progressStep > steps || p.sent == p.total) {
+	if !s.DryRun && p.sent > 0 && (p.sent/progressStep > steps || p.sent == p.total) {
 		fmt.Fprintf(s.Progress, "%s: sent %d of %d %s\n", s.match.Event, p.sent, p.total, p.name)
 	}
 }
