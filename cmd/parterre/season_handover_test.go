@@ -179,6 +179,21 @@ var handoverStories = map[string]func(c *club){
 			c.Errorf("%d offers are left", places.Offered)
 		}
 	},
+	"a standing place is not freed for a new member whose sale could resell an offer": func(c *club) {
+		both := []string{"--allotment", "season,wheels"}
+		c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels",
+			client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: terrace(1)}}))
+		ann := c.sell("season", "ann", terrace(1))
+		c.sync(1, 0, both...)
+		c.sell("m1", "crowd", terrace(98))
+		c.offer(c.sell("m1", "seller", terrace(1)))
+
+		c.cancel(ann)
+		c.sell("season", "dan", terrace(1))
+		if out := c.syncWith(cli.ExitFailure, saysKept, both...); !strings.Contains(out, "0 sold, 0 cancelled.") {
+			c.Error(out)
+		}
+	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
 			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{State: state}))

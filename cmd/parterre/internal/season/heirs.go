@@ -43,9 +43,8 @@ func (s *sender) findHeirs() (heirs []task) {
 			atPlace[place] = atPlace[place][1:]
 		}
 
-		// A sale that may have to wait has no claim to any particular standing place.
-		mayWait := s.blocked[sale.family] || s.lacksType(sale) || s.isAmbiguous(sale.Area)
-		if len(atPlace[place]) == 0 || sale.Area != "" && mayWait {
+		// A sale that waits has no claim to any particular standing place.
+		if len(atPlace[place]) == 0 || sale.Area != "" && (s.blocked[sale.family] || s.lacksType(sale)) {
 			continue
 		}
 
