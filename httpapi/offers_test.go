@@ -503,6 +503,7 @@ func TestBelowTheirLevelOffersWaitForTheUpgrade(t *testing.T) {
 		{"POST", "opening/orders/" + sold.Order + "/offer", `{}`},
 		{"POST", "opening/orders/" + sold.Order + "/withdraw", `{}`},
 		{"POST", "opening/sales", fmt.Sprintf(`{"buyer":"bob","seats":["A-1-2"],"if_cancelled":[%q]}`, sold.Order)},
+		{"POST", "opening/sales", `{"buyer":"bob","seats":["A-1-2"],"no_resale":true}`},
 	} {
 		h.refused(h.raw(r[0], "/v1/events/"+r[1], r[2], asJSON).problem(t), codeUpgradePending)
 	}

@@ -53,11 +53,13 @@ func TestAPatchForARunningSaleNeedsItsLevel(t *testing.T) {
 func TestOfferExample16_OffersNeedTheirLevel(t *testing.T) {
 	off := seatmap.Request{Op: seatmap.OpConfigure, Patch: &seatmap.ConfigPatch{Set: seatmap.FieldOffers}}
 	ifCancelled := &seatmap.BoxOfficeRequest{IfCancelled: []seatmap.ID{{1}}}
+	noResale := &seatmap.BoxOfficeRequest{NoResale: true}
 	for name, c := range map[string]command.Command{
 		"offer":      eventCommand(seatmap.Request{Op: seatmap.OpOffer}),
 		"withdrawal": eventCommand(seatmap.Request{Op: seatmap.OpWithdraw}),
 		"patch":      eventCommand(off),
 		"condition":  eventCommand(seatmap.Request{Op: seatmap.OpSale, BoxOffice: ifCancelled}),
+		"no resale":  eventCommand(seatmap.Request{Op: seatmap.OpSale, BoxOffice: noResale}),
 		"creation":   {Kind: command.KindCreateEvent, Create: &command.Create{Config: seatmap.Config{Offers: true}}},
 	} {
 		if c.Level() != feature.Offers {

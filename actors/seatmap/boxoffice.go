@@ -70,6 +70,8 @@ type BoxOfficeRequest struct {
 	IfRunning bool
 	// IfCancelled refuses OpSale unless these orders are cancelled. It needs feature.Offers.
 	IfCancelled []ID
+	// NoResale refuses OpSale if it would end an offered ticket. It needs feature.Offers.
+	NoResale bool
 }
 
 // WithBoxOffice returns r.BoxOffice, and creates it if it is nil.

@@ -1,9 +1,6 @@
 package seatmap
 
-import (
-	"fmt"
-	"slices"
-)
+import "fmt"
 
 // This file keeps the offers that a restored cluster has inherited from finding buyers. A restore may have lost an
 // offer's withdrawal, and nothing tells which offer that is. So all of them are "in doubt" until they end.
@@ -43,24 +40,11 @@ func (m *Map) checkOffersBeforeSale(d *decision, next *Config) Code {
 // checkOffersBeforeRetake refuses a late payment that would resell an offer in doubt. The pause does not stop a late
 // payment, and the seller may have withdrawn the offer when the hold expired.
 func (m *Map) checkOffersBeforeRetake(d *decision, p *picks) Code {
-	if m.offers == nil || d.req.Overrides() || !m.reachesOfferInDoubt(p) {
+	if m.offers == nil || d.req.Overrides() || !m.reachesOffer(p, m.isInDoubt) {
 		return CodeOK
 	}
 	return d.refuse(CodeNotOnSale, "The hold has expired, and it needs a place that was offered for resale before a "+
 		"restore. Its owner may have withdrawn the offer. Give the payment back.")
-}
-
-// reachesOfferInDoubt reports whether a sale of the picked places, which are free, would end an offer in doubt.
-func (m *Map) reachesOfferInDoubt(p *picks) bool {
-	if slices.ContainsFunc(p.slots, m.isOfferedInDoubt) {
-		return true
-	}
-
-	taken := map[uint32]int{}
-	for i := range p.areas {
-		taken[uint32(m.plan.slots)+p.areas[i].share()] += int(p.areas[i].quantity)
-	}
-	return m.endsStandingOfferInDoubt(taken)
 }
 
 // checkOffersBeforeConfirm refuses to confirm a held hold that would resell an offer in doubt. The restore may have lost
@@ -75,8 +59,12 @@ func (m *Map) checkOffersBeforeConfirm(d *decision, h *hold) Code {
 
 // holdsOfferInDoubt reports whether the confirmation of a held hold would end an offer in doubt.
 func (m *Map) holdsOfferInDoubt(h *hold) bool {
+	if m.revision < restoreGap { // the event was never restored
+		return false
+	}
+
 	for slot := h.firstSlot; slot != none; slot = *m.next.At(slot) {
-		if m.isOfferedInDoubt(slot) {
+		if m.slotHasOffer(slot, m.isInDoubt) {
 			return true
 		}
 	}
@@ -86,23 +74,5 @@ func (m *Map) holdsOfferInDoubt(h *hold) bool {
 		c := m.claims.at(i)
 		taken[c.place] += int(c.quantity)
 	}
-	return m.endsStandingOfferInDoubt(taken)
-}
-
-func (m *Map) isOfferedInDoubt(slot uint32) bool {
-	o := m.offers.find(m.ticketOf(slot))
-	return o != nil && m.isInDoubt(o)
-}
-
-// endsStandingOfferInDoubt reports whether a sale of free or held standing places would end an offer in doubt. taken
-// counts them by the place that names their share.
-func (m *Map) endsStandingOfferInDoubt(taken map[uint32]int) bool {
-	for place, quantity := range taken {
-		// A sale that runs out of fresh places ends the oldest offer first.
-		queue := m.offers.queues[place]
-		if len(queue) > 0 && m.surplus(place, queue)+quantity > 0 && m.isInDoubt(m.offers.records.at(queue[0])) {
-			return true
-		}
-	}
-	return false
+	return m.endsStandingOffer(taken, m.isInDoubt)
 }

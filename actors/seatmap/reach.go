@@ -117,9 +117,13 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 	// The areas that were asked for move to a.asked, so that p.areas can be filled with shares.
 	a := m.allotments
 	a.asked = append(a.asked[:0], p.areas...)
+	if m.offers != nil && d.req.forbidsResale() && m.pickFreshShares(p, order) {
+		return CodeOK
+	}
+
 	p.areas = p.areas[:0]
 	for _, asked := range a.asked {
-		if enough := a.pickShares(p, asked, order); !enough {
+		if enough := a.pickShares(p, asked, order, a.freePlaces); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[asked.area].Key)
 		}
 	}
@@ -129,11 +133,13 @@ func (m *Map) checkReach(d *decision, p *picks) Code {
 	return CodeOK
 }
 
+func (a *allotments) freePlaces(share uint32) int32 { return a.shares.At(share).unowned }
+
 // pickShares adds the places that were asked for in one area to p.areas, and reports whether there are enough. It
-// empties the allotments one after the other, in the given order.
-func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
+// empties the allotments one after the other, in the given order. available says how many places a share can give.
+func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8, available func(share uint32) int32) bool {
 	for _, allotment := range order {
-		a.pickShare(p, &asked, allotment)
+		a.pickShare(p, &asked, allotment, available)
 		if allotment != openPlaces {
 			continue
 		}
@@ -141,7 +147,7 @@ func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 		// The places of released allotments are open to everybody, so they count as further open places.
 		for other := range a.list {
 			if a.list[other].Released {
-				a.pickShare(p, &asked, uint8(other))
+				a.pickShare(p, &asked, uint8(other), available)
 			}
 		}
 	}
@@ -150,14 +156,14 @@ func (a *allotments) pickShares(p *picks, asked areaPick, order []uint8) bool {
 
 // pickShare adds to p.areas as many of the asked places as one allotment has free in the area. It lowers
 // asked.quantity by that number.
-func (a *allotments) pickShare(p *picks, asked *areaPick, allotment uint8) {
+func (a *allotments) pickShare(p *picks, asked *areaPick, allotment uint8, available func(share uint32) int32) {
 	share, ok := a.shareOf(asked.area, allotment)
 	if !ok {
 		return
 	}
 
 	// Nothing is taken yet, so the share still counts as free what this request has picked from it before.
-	free := a.shares.At(share).unowned
+	free := available(share)
 	var sameFare *areaPick
 	for i := range p.areas {
 		earlier := &p.areas[i]
@@ -239,7 +245,7 @@ func (m *Map) checkReturn(d *decision, p *picks, first uint32) Code {
 		c := m.claims.at(number)
 		share := m.claimedShare(c)
 		asked := areaPick{area: share.area, quantity: int32(c.quantity), fare: c.fare}
-		if enough := a.pickShares(p, asked, []uint8{share.allotment, openPlaces}); !enough {
+		if enough := a.pickShares(p, asked, []uint8{share.allotment, openPlaces}, a.freePlaces); !enough {
 			d.ans.Labels = append(d.ans.Labels, m.plan.areas[share.area].Key)
 		}
 	}

@@ -33,6 +33,40 @@ func (m *Map) takeSoldOffers(buyer *hold) (sold []offer) {
 	return sold
 }
 
+// reachesOffer reports whether a sale of the picked places, which are free, would end an offer that counts. In an area,
+// it looks only at the oldest offer.
+func (m *Map) reachesOffer(p *picks, counts func(*offer) bool) bool {
+	for _, slot := range p.slots {
+		if m.slotHasOffer(slot, counts) {
+			return true
+		}
+	}
+
+	taken := map[uint32]int{}
+	for i := range p.areas {
+		taken[uint32(m.plan.slots)+p.areas[i].share()] += int(p.areas[i].quantity)
+	}
+	return m.endsStandingOffer(taken, counts)
+}
+
+func (m *Map) slotHasOffer(slot uint32, counts func(*offer) bool) bool {
+	o := m.offers.find(m.ticketOf(slot))
+	return o != nil && counts(o)
+}
+
+// endsStandingOffer reports whether a sale of free or held standing places would end an offer that counts. taken has
+// their number by the place that names their share.
+func (m *Map) endsStandingOffer(taken map[uint32]int, counts func(*offer) bool) bool {
+	for place, quantity := range taken {
+		// A sale that runs out of fresh places ends the oldest offer first.
+		queue := m.offers.queues[place]
+		if len(queue) > 0 && m.surplus(place, queue)+quantity > 0 && counts(m.offers.records.at(queue[0])) {
+			return true
+		}
+	}
+	return false
+}
+
 // groupBySeller returns the offers of each order. The order with the oldest offer comes first.
 func groupBySeller(offered []offer) (groups [][]offer) {
 	if len(offered) == 0 {

@@ -76,6 +76,8 @@ type SaleRequest struct {
 	Metadata      Metadata       `json:"metadata,omitempty"`
 	// IfCancelled makes the sale fail with CodeInUse unless these orders are cancelled. It needs feature level 8.
 	IfCancelled []string `json:"if_cancelled,omitempty"`
+	// NoResale makes the sale fail with CodeInUse if it would end an offered ticket. It needs feature level 8.
+	NoResale bool `json:"no_resale,omitempty"`
 }
 
 // ConfirmRequest confirms a hold as an order.

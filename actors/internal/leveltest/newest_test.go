@@ -72,6 +72,7 @@ func (s *story) offer(p *purchase) {
 	taking := seatmap.Request{Op: oneOf(s.dice, seatmap.OpHold, seatmap.OpSale), ID: s.newID(), Buyer: rival.buyer}
 	taking.Add = places
 	taking.BoxOffice = &seatmap.BoxOfficeRequest{Override: true, Allotments: []string{p.allotment}}
+	taking.BoxOffice.NoResale = taking.Op == seatmap.OpSale && s.chance(20)
 	if taking.Op == seatmap.OpSale && s.chance(20) {
 		taking.BoxOffice.IfCancelled = []seatmap.ID{p.id}
 		if s.chance(70) {

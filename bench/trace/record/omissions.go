@@ -15,7 +15,7 @@ func omissionsOf(q *seatmap.Request) trace.Omissions {
 	if b := q.BoxOffice; b != nil {
 		allotted := slices.ContainsFunc(b.Allotments, func(name string) bool { return name != seatmap.OpenPlaces })
 		all |= trace.OmitsAllotments.If(allotted)
-		all |= trace.OmitsOverrides.If(b.Override || b.PlacesPerHold > 0 || len(b.IfCancelled) > 0)
+		all |= trace.OmitsOverrides.If(b.Override || b.PlacesPerHold > 0 || len(b.IfCancelled) > 0 || b.NoResale)
 	}
 	return all
 }

@@ -818,6 +818,8 @@ export type SaleRequest = {
   metadata?: MetadataPatch;
   /** Sells only if these orders of the event are cancelled, and else answers 409 in_use. An order whose last ticket was resold or split off does not count as cancelled. Use it in a batch, behind the cancellations that free the sale's places. Needs feature level 8. */
   if_cancelled?: string[];
+  /** Sells only places that nobody offers for resale, and answers 409 in_use if the sale needs an offered place. Use it for a sale that brings no money for the seller's refund. It cannot be combined with best_available. Needs feature level 8. */
+  no_resale?: boolean;
 };
 
 /** Places are taken only from these allotments; for areas, in this order. open means places in no allotment. Allotments that are not on sale are skipped; if all are skipped, the answer is 409 not_on_sale. Default: open. */
