@@ -4,6 +4,7 @@ package main
 // that a refused cancellation leads to no sale.
 
 import (
+	"errors"
 	"fmt"
 	"net/http"
 	"strings"
@@ -17,7 +18,10 @@ import (
 	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
-const saysKept = "keeps the place from other buyers"
+const (
+	saysKept   = "keeps the place from other buyers"
+	saysResale = "could resell an offered ticket"
+)
 
 var handoverStories = map[string]func(c *club){
 	"a seat and the last standing place stay with their season tickets": func(c *club) {
@@ -149,10 +153,9 @@ var handoverStories = map[string]func(c *club){
 	},
 	"a standing place is not exchanged for an offer of another allotment": func(c *club) {
 		both := []string{"--allotment", "season,wheels"}
-		c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels",
-			client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: terrace(2)}}))
+		c.allotWheels(2)
 		seller := c.sell("m1", "seller", terrace(1))
-		crowd := c.sell("m1", "crowd", terrace(99))
+		c.sell("m1", "crowd", terrace(99))
 		ann := c.sell("season", "ann", terrace(2))
 		c.sync(2, 0, both...)
 		c.offer(seller)
@@ -160,39 +163,43 @@ var handoverStories = map[string]func(c *club){
 		bob := c.pass(ann, "bob")
 		c.sync(1, 1, both...)
 
-		// Now both allotments have a free place, so the run cannot tell which of them a cancellation refills.
+		// Now both allotments have a free place.
 		c.ok(c.api.CancelTickets(c.Context(), ann.Event, ann.Order, []string{ann.Places[1].Ticket}))
 		c.sync(0, 1, both...)
 		cy := c.pass(bob, "cy")
-		c.syncWith(cli.ExitFailure, "free places in several allotments", both...)
-
-		// With fresh places beside the offer, nothing waits.
-		c.cancel(crowd)
 		c.sync(1, 1, both...)
+
 		c.cancel(cy)
-		c.sell("season", "dan", terrace(1))
-		c.sync(1, 1, both...)
-
-		places, err := c.api.Availability(c.Context(), c.event("m1"), client.Strong())
-		noError(c.T, err)
-		if places.Offered != 1 {
-			c.Errorf("%d offers are left", places.Offered)
-		}
+		c.sell("season", "dan", terrace(2))
+		c.sync(2, 1, both...)
+		c.wantOffered(1)
 	},
-	"a standing place is not freed for a new member whose sale could resell an offer": func(c *club) {
-		both := []string{"--allotment", "season,wheels"}
-		c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels",
-			client.AllotmentRequest{Add: &client.AllottedPlaces{Selection: terrace(1)}}))
+	"an order from an allotment that the run does not name is not exchanged for an offer": func(c *club) {
+		c.allotWheels(1)
 		ann := c.sell("season", "ann", terrace(1))
-		c.sync(1, 0, both...)
-		c.sell("m1", "crowd", terrace(98))
+		c.sync(1, 0, "--allotment", "wheels")
+		c.sell("m1", "crowd", terrace(99))
 		c.offer(c.sell("m1", "seller", terrace(1)))
 
-		c.cancel(ann)
-		c.sell("season", "dan", terrace(1))
-		if out := c.syncWith(cli.ExitFailure, saysKept, both...); !strings.Contains(out, "0 sold, 0 cancelled.") {
-			c.Error(out)
-		}
+		c.pass(ann, "bob")
+		c.syncWith(cli.ExitFailure, saysResale) // it cancels the old order
+		c.syncWith(cli.ExitFailure, saysResale) // an earlier run has cancelled it
+		c.wantOffered(1)
+
+		c.sync(1, 0, "--allotment", "season,wheels")
+		c.wantOffered(1)
+	},
+	"a new member gets no offered place after fans have bought the fresh ones during the run": func(c *club) {
+		c.offer(c.sell("m1", "seller", terrace(1)))
+		c.sell("season", "ann", terrace(1))
+		c.beforeFirstBatch(func() { c.sell("m1", "crowd", terrace(99)) }).syncWith(cli.ExitFailure, saysResale)
+		c.wantOffered(1)
+	},
+	"a new member gets no seat that is sold and offered during the run": func(c *club) {
+		c.sell("season", "ann", seatsNamed("A-1-1"))
+		sellAndOffer := func() { c.offer(c.sell("m1", "seller", seatsNamed("A-1-1"))) }
+		c.beforeFirstBatch(sellAndOffer).syncWith(cli.ExitFailure, saysResale)
+		c.wantOffered(1)
 	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
@@ -228,6 +235,42 @@ func TestSeasonSyncHandsAPlaceOverInTwoRequestsDuringAnUpgrade(t *testing.T) {
 	c.shiftMembers(2)
 	c.sync(2, 2)
 	c.wantTickets("m1", "member-1=A-1-2 member-2=A-1-1")
+}
+
+func TestAnUpgradeLetsTheSeasonSyncHandPlacesOverAtBothVersions(t *testing.T) {
+	needRelease(t)
+	p := startNodes(t, 2, "--partitions", "1")
+	sessionOf(t, p.Nodes[0]) // waits for the release's feature level
+	status, err := p.api.Cluster(t.Context())
+	noError(t, err)
+	if status.FeatureLevel < int(feature.Offers)-1 {
+		t.Skip("the sync needs release 1.0.0; make upgrade also tries that")
+	}
+	noError(t, errors.Join(p.Nodes[1].Stop(t.Context()), p.Nodes[1].Start(), p.WaitReady(t.Context())))
+
+	for i, version := range []string{"release", "today"} {
+		c := newClub(t, p, version, "m1")
+		c.endpoint = p.Endpoints()[i]
+		c.shiftMembers(2)
+		c.sync(2, 2)
+		c.wantTickets("m1", "member-1=A-1-2 member-2=A-1-1")
+	}
+}
+
+// allotWheels gives the match a second allotment, of standing places.
+func (c *club) allotWheels(places int) {
+	c.Helper()
+	add := &client.AllottedPlaces{Selection: terrace(places)}
+	c.ok(c.api.PutAllotment(c.Context(), c.event("m1"), "wheels", client.AllotmentRequest{Add: add}))
+}
+
+func (c *club) wantOffered(tickets int64) {
+	c.Helper()
+	places, err := c.api.Availability(c.Context(), c.event("m1"), client.Strong())
+	noError(c.T, err)
+	if places.Offered != tickets {
+		c.Fatalf("%d tickets are offered, want %d", places.Offered, tickets)
+	}
 }
 
 // shiftMembers syncs some members, and then gives each of them the season seat of the next.

@@ -131,14 +131,14 @@ var heirStories = map[string]func(c *club){
 		c.sell("m1", "crowd", terrace(99))
 		c.offer(c.sell("m1", "fan", terrace(1)))
 		ann := c.sell("season", "ann", terrace(1))
-		c.syncWith(cli.ExitFailure, "could resell an offered ticket")
+		c.syncWith(cli.ExitFailure, saysResale)
 		ann.Places[0].Seat = "A-1-1"
 		c.sellByHand(ann)
 		c.sync(0, 0)
 
 		c.pass(ann, "ann")
 		c.syncWith(cli.ExitFailure, "Orders: 0 sold, 1 cancelled.")
-		c.syncWith(cli.ExitFailure, "could resell an offered ticket")
+		c.syncWith(cli.ExitFailure, saysResale)
 	},
 	"a card that was replaced during an offer gets its seat after the withdrawal": func(c *club) {
 		ann := c.sell("season", "ann", seatsNamed("A-1-1"))

@@ -67,7 +67,7 @@ func TestSeasonSyncResellsNoOfferedTicket(t *testing.T) {
 		t.Helper()
 		places, err := c.api.Availability(t.Context(), match, client.Strong())
 		noError(t, err)
-		if got := strings.Count(output, "could resell an offered ticket"); got != refused || places.Offered != int64(offers) {
+		if got := strings.Count(output, saysResale); got != refused || places.Offered != int64(offers) {
 			t.Fatalf("%d refusals and %d offers, want %d and %d:\n%s", got, places.Offered, refused, offers, output)
 		}
 	}

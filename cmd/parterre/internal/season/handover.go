@@ -9,11 +9,8 @@ package season
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/parterre/parterre/httpapi/client"
 )
@@ -30,10 +27,9 @@ func (s *sender) sendHandovers(ctx context.Context) error {
 	s.settledSales = map[*ticket]bool{}
 
 	var handovers []*handover
-	spare := maps.Clone(s.spare) // all handovers are judged before the first is sent
 	progress := progress{name: "cancellations with their sales"}
 	for _, h := range joinHandovers(s.cancellations, s.findHeirs()) {
-		if reason := s.whyWaiting(h, spare); reason != "" {
+		if reason := s.whyWaiting(h); reason != "" {
 			s.holdBack(h, reason)
 		} else if !s.DryRun && len(h.cancellations) <= maxBatch {
 			handovers = append(handovers, h)
@@ -70,21 +66,10 @@ func fillBatch(handovers []*handover) (count, cancellations int) {
 	return count, cancellations
 }
 
-// whyWaiting returns until when the cancellations of a handover must wait, or "". A sale that may not get the freed
-// place needs a spare place, which whyWaiting takes off spare.
-func (s *sender) whyWaiting(h *handover, spare map[string]int64) string {
+// whyWaiting returns until when the cancellations of a handover must wait, or "".
+func (s *sender) whyWaiting(h *handover) string {
 	if at := slices.IndexFunc(h.sales, s.mustWait); at >= 0 {
 		return untilSold(h.sales[at])
-	}
-	for _, t := range h.sales {
-		if !s.isAmbiguous(t.Area) {
-			continue
-		}
-		if spare[t.Area] < 1 {
-			return "while an area has offers, and free places in several allotments. " +
-				"Cancel that order, and sell its place yourself"
-		}
-		spare[t.Area]--
 	}
 	if len(h.cancellations) > maxBatch && s.match.State == "on_sale" {
 		return fmt.Sprintf("while the match is on sale, since more than %d members take each other's places. "+
@@ -122,7 +107,8 @@ func (s *sender) tryHandovers(ctx context.Context, handovers []*handover) (ready
 	}
 
 	for _, h := range handovers {
-		if slices.ContainsFunc(h.sales, func(t task) bool { return lacksConditions(refusals[t.ticket]) }) {
+		lacksCondition := func(t task) bool { return lacksField(refusals[t.ticket], "if_cancelled") }
+		if slices.ContainsFunc(h.sales, lacksCondition) {
 			continue // it stays in the plan, and is sent in two requests
 		}
 
@@ -141,17 +127,6 @@ func (s *sender) tryHandovers(ctx context.Context, handovers []*handover) (ready
 		ready.sales = append(ready.sales, h.sales...)
 	}
 	return ready, nil
-}
-
-// lacksConditions reports whether a refusal shows that the cluster's level or a node's version has no conditional sales.
-func lacksConditions(err error) bool {
-	problem, isRefused := errors.AsType[*client.Problem](err)
-	if !isRefused {
-		return false
-	}
-
-	isCondition := func(e client.FieldError) bool { return strings.Contains(e.Field, "if_cancelled") }
-	return problem.Code == client.CodeUpgradePending || slices.ContainsFunc(problem.Errors, isCondition)
 }
 
 // handOver sends cancellations and their sales as one batch. A refused sale stays in the plan.

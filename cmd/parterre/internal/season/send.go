@@ -26,7 +26,7 @@ type sender struct {
 	*plan
 	match *client.Event
 	free  map[string]int64
-	offeredPlaces
+	spare map[string]int64
 
 	// These have the cancellations and sales that sendHandovers has dealt with.
 	settledOrders map[*client.Order]bool
@@ -43,7 +43,7 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 		if s.free, err = s.freePlaces(ctx, s.match.Event); err != nil {
 			return err
 		}
-		if s.offeredPlaces, err = s.readOfferedPlaces(ctx, s.match.Event); err != nil {
+		if s.spare, err = s.sparePlaces(ctx, s.match.Event, s.free); err != nil {
 			return err
 		}
 
@@ -157,9 +157,7 @@ func (s *sender) release(o *client.Order) {
 	if s.free != nil && !isOffered(o) {
 		s.free[place]++
 	}
-	if !s.isAmbiguous(place) {
-		s.addSpare(place, 1)
-	}
+	s.addSpare(place, 1)
 }
 
 // addSpare changes the number of spare places, if a place has offers.
@@ -173,7 +171,7 @@ func (s *sender) addSpare(place string, count int64) {
 // order has freed, in this run or an earlier one. Such a sale adds no ticket to the area, so it needs no spare place.
 func (s *sender) inheritsStandingPlace(t task) bool {
 	source := s.source(t.ticket)
-	if t.Area == "" || source == nil || s.isAmbiguous(t.Area) {
+	if t.Area == "" || source == nil {
 		return false
 	}
 
@@ -185,10 +183,16 @@ func (s *sender) inheritsStandingPlace(t task) bool {
 	})
 }
 
-// couldResell reports whether a sale could end an offered ticket.
+// couldResell reports whether a sale could end an offered ticket, by what the run has read. That is all that a dry run
+// knows. In a real run, the node refuses any other such sale.
 func (s *sender) couldResell(t task) bool {
 	spare, hasOffer := s.spare[label(&t.Place)]
 	return hasOffer && spare < 1 && !s.inheritsStandingPlace(t)
+}
+
+func (s *sender) reportResale(t task) {
+	s.report(t, "its sale could resell an offered ticket, whose seller would be due a refund or credit. "+
+		"If you want that, sell its place yourself, with its id as the reference")
 }
 
 // possibleSales returns the planned sales that can succeed, and reports the others. A refused sale would be remembered
@@ -209,8 +213,7 @@ func (s *sender) possibleSales() (possible []task) {
 		case s.free[label(&t.Place)] < 1:
 			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
 		case s.couldResell(t):
-			s.report(t, "its sale could resell an offered ticket, whose seller would be due a refund or credit. "+
-				"If you want that, sell its place yourself, with its id as the reference")
+			s.reportResale(t)
 		default:
 			if !s.inheritsStandingPlace(t) {
 				s.addSpare(label(&t.Place), -1)
@@ -270,7 +273,10 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 	}
 
 	for _, t := range tasks {
-		if refused := refusals[t.ticket]; refused != nil {
+		switch refused := refusals[t.ticket]; {
+		case client.CodeOf(refused) == client.CodeInUse:
+			s.reportResale(t)
+		case refused != nil:
 			s.report(t, "the sale got %v", refused)
 		}
 	}
@@ -303,6 +309,9 @@ func (s *sender) sendSales(ctx context.Context, sales []*task) (map[*ticket]erro
 				s.result.Sold++
 			case concernsAll(refused):
 				return nil, refused
+			case !t.isBeforeOffers && lacksField(refused, "no_resale"):
+				t.isBeforeOffers = true
+				again = append(again, t)
 			default:
 				refusals[t.ticket] = refused
 			}
@@ -323,8 +332,8 @@ func (s *sender) saleOperation(t task) client.Operation {
 func (s *sender) saleOf(t task) client.SaleRequest {
 	zero := new(int64)
 	sale := client.SaleRequest{
-		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true,
-		Allotments: s.emptyFirst(s.Allotments, t.Area), Metadata: s.Metadata,
+		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true, NoResale: !t.isBeforeOffers,
+		Allotments: s.Allotments, Metadata: s.Metadata,
 	}
 	for _, cancellation := range t.after {
 		sale.IfCancelled = append(sale.IfCancelled, cancellation.order.Order)
@@ -356,6 +365,17 @@ func earlierAnswer(o *client.Outcome) string {
 		return problem.Code
 	}
 	return answerOK
+}
+
+// lacksField reports whether a refusal shows that the cluster's level or a node's version does not have a sale's field.
+func lacksField(err error, name string) bool {
+	problem, isRefused := errors.AsType[*client.Problem](err)
+	if !isRefused {
+		return false
+	}
+
+	isNamed := func(e client.FieldError) bool { return strings.Contains(e.Field, name) }
+	return problem.Code == client.CodeUpgradePending || slices.ContainsFunc(problem.Errors, isNamed)
 }
 
 // concernsAll reports whether a refusal is about the API key or the metadata, so that every ticket would get it.
