@@ -77,7 +77,7 @@ func Run(ctx context.Context, root *cobra.Command, args []string, std Streams) i
 		coded = &Error{Code: ExitUsage, Err: err}
 	}
 	if !coded.Logged {
-		fmt.Fprintf(std.Err, "%s: %v\n", root.Name(), coded.Err)
+		fmt.Fprintf(std.Err, "%s: %v\n", root.Name(), err)
 	}
 	return coded.Code
 }
