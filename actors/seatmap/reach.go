@@ -98,7 +98,8 @@ func (m *Map) mayTake(r *reach, slot uint32) bool {
 //
 // It also rewrites p.areas: before the call each entry names an area, and afterwards a share. For example, a request
 // names the allotments "press" and "open", and asks for 5 places in an area where "press" has 3 free places and "open"
-// has 10. Its one entry becomes two: 3 places of the first share, and 2 of the second.
+// has 10. Its one entry becomes two: 3 places of the first share, and 2 of the second. A sale that forbids a resale
+// first tries to do without the offered places of each share.
 func (m *Map) checkReach(d *decision, p *picks) Code {
 	for _, slot := range p.slots {
 		if !m.mayTake(d.reach, slot) {

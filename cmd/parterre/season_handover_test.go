@@ -6,6 +6,7 @@ package main
 import (
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"strings"
 	"sync"
@@ -201,6 +202,12 @@ var handoverStories = map[string]func(c *club){
 		c.beforeFirstBatch(sellAndOffer).syncWith(cli.ExitFailure, saysResale)
 		c.wantOffered(1)
 	},
+	"a match with offers gets no sale without no_resale, although a node refuses that field": func(c *club) {
+		c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.withUnknownField("no_resale").syncWith(cli.ExitFailure, "no_resale")
+		c.wantTickets("m1", "")
+		c.sync(1, 0)
+	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
 			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{State: state}))
@@ -307,6 +314,21 @@ func (c *club) besideFans(places ...client.Selection) *club {
 				c.Errorf("a fan gets %v", err)
 			}
 		}
+	})
+}
+
+// withUnknownField returns the club with a proxy that lengthens a field's name, so that the node does not know it.
+func (c *club) withUnknownField(name string) *club {
+	return c.through(func(r *http.Request, pass func()) {
+		body, err := io.ReadAll(r.Body)
+		if err != nil {
+			return
+		}
+
+		renamed := strings.ReplaceAll(string(body), name, name+"_unknown")
+		r.Body = io.NopCloser(strings.NewReader(renamed))
+		r.ContentLength = int64(len(renamed))
+		pass()
 	})
 }
 

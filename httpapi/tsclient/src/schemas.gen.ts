@@ -818,7 +818,7 @@ export type SaleRequest = {
   metadata?: MetadataPatch;
   /** Sells only if these orders of the event are cancelled, and else answers 409 in_use. An order whose last ticket was resold or split off does not count as cancelled. Use it in a batch, behind the cancellations that free the sale's places. Needs feature level 8. */
   if_cancelled?: string[];
-  /** Sells only places that nobody offers for resale, and answers 409 in_use if the sale needs an offered place. Use it for a sale that brings no money for the seller's refund. It cannot be combined with best_available. Needs feature level 8. */
+  /** Sells only places that nobody offers for resale, and answers 409 in_use if the sale needs an offered place. In an area, it skips an allotment's offers, and goes on with the next allotment. Use it for a sale that brings no money for the seller's refund. It cannot be combined with best_available. Needs feature level 8. */
   no_resale?: boolean;
 };
 

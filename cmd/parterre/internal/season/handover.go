@@ -107,7 +107,7 @@ func (s *sender) tryHandovers(ctx context.Context, handovers []*handover) (ready
 	}
 
 	for _, h := range handovers {
-		lacksCondition := func(t task) bool { return lacksField(refusals[t.ticket], "if_cancelled") }
+		lacksCondition := func(t task) bool { return s.lacksField(refusals[t.ticket], "if_cancelled") }
 		if slices.ContainsFunc(h.sales, lacksCondition) {
 			continue // it stays in the plan, and is sent in two requests
 		}

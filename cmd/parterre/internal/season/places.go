@@ -48,10 +48,12 @@ func (r *run) freePlaces(ctx context.Context, match string) (map[string]int64, e
 // sparePlaces returns an entry for each seat, table and area of a match that has an offered ticket: how many of its free
 // places can surely be sold without a resale. An offered place looks free, but its sale ends that ticket.
 func (r *run) sparePlaces(ctx context.Context, match string, free map[string]int64) (map[string]int64, error) {
-	// A node of 1.0.0 has no offers, and cannot list them.
 	places, err := r.api.Availability(ctx, match, client.Strong())
-	if err != nil || places.Offered == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if places.Offered == 0 { // always so at a node of 1.0.0, which cannot list offers
+		return nil, nil
 	}
 
 	// No answer tells in which allotment an offer is, so all of an area's offers count.

@@ -16,8 +16,6 @@ type task struct {
 	after  []task        // in a sale of a handover: the cancellations that must have succeeded
 	// spentKeys counts the idempotency keys of a sale under which the cluster remembers a refusal.
 	spentKeys int
-	// isBeforeOffers says that the cluster has refused the field no_resale. Such a cluster has no offers either.
-	isBeforeOffers bool
 }
 
 // freedPlace returns the label of the place that a cancellation frees. Staff may have given the order another place

@@ -27,6 +27,8 @@ type sender struct {
 	match *client.Event
 	free  map[string]int64
 	spare map[string]int64
+	// isBeforeOffers says that the cluster has refused the field no_resale. Such a cluster has no offers either.
+	isBeforeOffers bool
 
 	// These have the cancellations and sales that sendHandovers has dealt with.
 	settledOrders map[*client.Order]bool
@@ -183,8 +185,8 @@ func (s *sender) inheritsStandingPlace(t task) bool {
 	})
 }
 
-// couldResell reports whether a sale could end an offered ticket, by what the run has read. That is all that a dry run
-// knows. In a real run, the node refuses any other such sale.
+// couldResell reports whether a sale could end an offered ticket. It is an estimate, so that a dry run can list such
+// sales. The node refuses those that it misses.
 func (s *sender) couldResell(t task) bool {
 	spare, hasOffer := s.spare[label(&t.Place)]
 	return hasOffer && spare < 1 && !s.inheritsStandingPlace(t)
@@ -296,6 +298,7 @@ func (s *sender) sendSales(ctx context.Context, sales []*task) (map[*ticket]erro
 			return nil, err
 		}
 
+		hadNoResale := !s.isBeforeOffers
 		var again []*task
 		for i, t := range sales {
 			refused := outcomes[i].Err()
@@ -309,8 +312,8 @@ func (s *sender) sendSales(ctx context.Context, sales []*task) (map[*ticket]erro
 				s.result.Sold++
 			case concernsAll(refused):
 				return nil, refused
-			case !t.isBeforeOffers && lacksField(refused, "no_resale"):
-				t.isBeforeOffers = true
+			case hadNoResale && s.lacksField(refused, "no_resale"):
+				s.isBeforeOffers = true
 				again = append(again, t)
 			default:
 				refusals[t.ticket] = refused
@@ -332,7 +335,7 @@ func (s *sender) saleOperation(t task) client.Operation {
 func (s *sender) saleOf(t task) client.SaleRequest {
 	zero := new(int64)
 	sale := client.SaleRequest{
-		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true, NoResale: !t.isBeforeOffers,
+		Buyer: t.buyer, Reference: t.Ticket, ExpectedTotal: zero, Override: true, NoResale: !s.isBeforeOffers,
 		Allotments: s.Allotments, Metadata: s.Metadata,
 	}
 	for _, cancellation := range t.after {
@@ -368,9 +371,10 @@ func earlierAnswer(o *client.Outcome) string {
 }
 
 // lacksField reports whether a refusal shows that the cluster's level or a node's version does not have a sale's field.
-func lacksField(err error, name string) bool {
+// A match with offers has the level: such a refusal then comes from a node that lags, and the sale must keep its field.
+func (s *sender) lacksField(err error, name string) bool {
 	problem, isRefused := errors.AsType[*client.Problem](err)
-	if !isRefused {
+	if !isRefused || s.match.Offers || s.spare != nil {
 		return false
 	}
 
