@@ -18,6 +18,7 @@ func init() {
 	addNewestFields = addFieldsOfLevel8
 	afterEntry = putEventsToSleep
 	orderSteps = append(orderSteps, weighted[func(*story, *purchase)]{15, feature.Offers, (*story).offer})
+	stories = append(stories, weighted[func(*story)]{2, feature.Offers, (*story).deleteUnusedChart})
 	settings = append(settings, weighted[seatmap.ConfigField]{1, feature.Offers, seatmap.FieldOffers})
 }
 
@@ -52,6 +53,15 @@ func addFieldsOfLevel8(w *world, c *command.Command) {
 		q.BoxOffice.Move.AcceptCategoryLoss = w.chance(60)
 		q.BoxOffice.Move.AcceptAllotmentLoss = w.chance(80)
 	}
+}
+
+// deleteUnusedChart makes a chart, and deletes it. The deletions of keepHouse seldom meet a chart without events.
+func (s *story) deleteUnusedChart() {
+	chart := *oneOf(s.dice, s.charts...)
+	chart.Name = "unused"
+	chart.Key = s.newKey()
+	s.send("put chart", command.Command{Kind: command.KindPutChart, Chart: &chart})
+	s.send("delete chart", command.Command{Kind: command.KindDeleteChart, Chart: &command.Chart{Name: chart.Name}})
 }
 
 // offer offers tickets, and lets a rival try to buy their places while the seller goes on using the order. It leaves no
