@@ -77,8 +77,8 @@ func (c *stateConfig) set(ctx context.Context, api *client.Client, args []string
 	return nil
 }
 
-// explain returns an error's exit code and final text. A caller must add its own text afterwards, and put the result
-// into a new cli.Error: asFailure replaces the text of a timeout, and cli.Run prints nothing from around a cli.Error.
+// explain returns an error's exit code and final text. A caller must add its own text afterwards, since asFailure
+// replaces the text of a timeout.
 func (c *stateConfig) explain(ctx context.Context, err error) (code int, cause error) {
 	if coded, hasExitCode := errors.AsType[*cli.Error](err); hasExitCode {
 		return coded.Code, err

@@ -52,7 +52,12 @@ func (s *setupRun) checkAPIChange(ctx context.Context) error {
 	if !s.needsRestartForAPI(ctx) {
 		return nil
 	}
-	return errors.Join(s.checkAPIMove(ctx), s.checkAPIPortIsFree(), checkOtherSettings(), s.checkMayRestartNode(ctx))
+
+	moveErr := s.checkAPIMove(ctx)
+	if errors.Is(moveErr, errNotCaughtUp) { // the check of the restart would wait again, and say the same
+		return moveErr
+	}
+	return errors.Join(moveErr, s.checkAPIPortIsFree(), checkOtherSettings(), s.checkMayRestartNode(ctx))
 }
 
 // checkAPIPortIsFree returns an error if another program listens where the API is to move.

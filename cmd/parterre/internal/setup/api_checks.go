@@ -86,6 +86,9 @@ func (s *setupRun) checkAPIMove(ctx context.Context) error {
 	}
 
 	list, err := s.currentMembers(ctx)
+	if errors.Is(err, errNotCaughtUp) {
+		return err
+	}
 	if err != nil {
 		return fmt.Errorf("this host's node does not answer (%w), so its API cannot be moved safely: run `systemctl "+
 			"start parterre`. If it cannot start, correct http in its settings", err)

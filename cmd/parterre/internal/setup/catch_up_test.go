@@ -80,7 +80,7 @@ func TestABackupFailsIfTheNodeDoesNotCatchUp(t *testing.T) {
 func TestASetupRestartsNoNodeThatIsStillCatchingUp(t *testing.T) {
 	s := &setupRun{}
 	for name, check := range map[string]func(context.Context) error{
-		"restart": s.checkMayRestartNode, "encryption": s.checkOtherNodesCanEncrypt,
+		"restart": s.checkMayRestartNode, "encryption": s.checkOtherNodesCanEncrypt, "growth": s.checkSingleNode,
 	} {
 		ctx, cancel := context.WithCancel(t.Context())
 		var looks atomic.Int32
@@ -91,7 +91,8 @@ func TestASetupRestartsNoNodeThatIsStillCatchingUp(t *testing.T) {
 			return false
 		})
 
-		if err := check(ctx); !errors.Is(err, errNotCaughtUp) {
+		err := check(ctx)
+		if !errors.Is(err, errNotCaughtUp) || strings.Contains(err.Error(), "does not answer") {
 			t.Errorf("the check of the %s returns %v", name, err)
 		}
 		cancel()

@@ -45,6 +45,8 @@ func (s *setupRun) checkGrowingAgain(ctx context.Context) error {
 func (s *setupRun) checkSingleNode(ctx context.Context) error {
 	status, err := s.currentStatus(ctx)
 	switch {
+	case errors.Is(err, errNotCaughtUp):
+		return err
 	case err != nil:
 		return fmt.Errorf("this server's node does not answer (%w): run `systemctl start parterre`", err)
 	case len(status.Nodes) > 1:
