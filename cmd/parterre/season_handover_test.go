@@ -208,6 +208,16 @@ var handoverStories = map[string]func(c *club){
 		c.wantTickets("m1", "")
 		c.sync(1, 0)
 	},
+	"a closed exchange with an open offer frees no place for a sale that has lost its condition": func(c *club) {
+		ann := c.sell("season", "ann", seatsNamed("A-1-1"))
+		c.sync(1, 0)
+		c.offer(c.sell("m1", "seller", terrace(1)))
+		c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{Offers: new(false)}))
+
+		c.pass(ann, "bob")
+		c.withUnknownField("if_cancelled").syncWith(cli.ExitFailure, saysKept)
+		c.wantTickets("m1", "ann=A-1-1 seller=Kop")
+	},
 	"more members than fit into a batch move only while the match is not on sale": func(c *club) {
 		setState := func(state string) {
 			c.ok(c.api.PatchEvent(c.Context(), c.event("m1"), client.Settings{State: state}))

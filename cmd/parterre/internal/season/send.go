@@ -27,7 +27,7 @@ type sender struct {
 	match *client.Event
 	free  map[string]int64
 	spare map[string]int64
-	// isBeforeOffers says that the cluster has refused the field no_resale. Such a cluster has no offers either.
+	// isBeforeOffers says that the cluster has just refused the field no_resale, and so has no offers either.
 	isBeforeOffers bool
 
 	// These have the cancellations and sales that sendHandovers has dealt with.
@@ -287,6 +287,7 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 
 // sendSales sends each sale with its first idempotency key that has no remembered refusal, and returns the new refusals.
 func (s *sender) sendSales(ctx context.Context, sales []*task) (map[*ticket]error, error) {
+	s.isBeforeOffers = false // the feature level may have risen since the last batch
 	refusals := map[*ticket]error{}
 	for len(sales) > 0 {
 		operations := make([]client.Operation, len(sales))
