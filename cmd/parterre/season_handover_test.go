@@ -147,7 +147,7 @@ var handoverStories = map[string]func(c *club){
 		ann := c.sell("season", "ann", terrace(1))
 		c.sync(1, 0)
 		c.sell("season", "bob", terrace(1))
-		c.beforeFirstBatch(func() { c.sell("m1", "crowd", terrace(99)) }).syncWith(cli.ExitFailure, client.CodeNotEnoughSeats)
+		c.beforeFirstBatch(func() { c.sell("m1", "crowd", terrace(99)) }).syncWith(cli.ExitFailure, "the place is taken")
 
 		c.cancel(ann)
 		c.besideFans(terrace(1)).syncWith(cli.ExitOK, "Orders: 1 sold, 1 cancelled.")
@@ -185,10 +185,35 @@ var handoverStories = map[string]func(c *club){
 		c.pass(ann, "bob")
 		c.syncWith(cli.ExitFailure, saysResale) // it cancels the old order
 		c.syncWith(cli.ExitFailure, saysResale) // an earlier run has cancelled it
+		c.syncWith(cli.ExitFailure, saysResale, "--dry-run")
 		c.wantOffered(1)
 
 		c.sync(1, 0, "--allotment", "season,wheels")
 		c.wantOffered(1)
+	},
+	"a new member gets the last fresh place beside an offer of another allotment": func(c *club) {
+		sale := client.SaleRequest{Buyer: "seller", Selection: terrace(1), Override: true}
+		open, err := c.api.Sell(c.Context(), c.event("m1"), sale)
+		noError(c.T, err)
+		c.offer(open)
+		c.sell("m1", "crowd", terrace(99))
+
+		c.sell("season", "ann", terrace(1))
+		c.sync(1, 0)
+		c.wantOffered(1)
+	},
+	"a standing place that was freed before the run goes to its successor, not to a new member": func(c *club) {
+		dan := c.sell("season", "dan", seatsNamed("A-1-1"))
+		ann := c.sell("season", "ann", terrace(1))
+		c.sync(2, 0)
+		c.sell("m1", "crowd", terrace(98))
+		c.offer(c.sell("m1", "seller", terrace(1)))
+
+		c.change(dan, client.OrderChangeRequest{Add: new(terrace(1))})
+		bob := c.pass(ann, "bob")
+		c.cancel(c.orderFor("m1", ann))
+		c.syncWith(cli.ExitFailure, "Orders: 1 sold, 0 cancelled.")
+		c.orderFor("m1", bob)
 	},
 	"a new member gets no offered place after fans have bought the fresh ones during the run": func(c *club) {
 		c.offer(c.sell("m1", "seller", terrace(1)))

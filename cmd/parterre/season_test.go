@@ -162,7 +162,7 @@ var seasonStories = map[string]func(c *club){
 				single := c.sell("m1", "zed", seatsNamed("A-1-1"))
 				pass()
 				c.cancel(single)
-			}).syncWith(cli.ExitFailure, client.CodeSeatUnavailable, flags...)
+			}).syncWith(cli.ExitFailure, "the place is taken", flags...)
 		}
 		c.sync(1, 0)
 		c.wantTickets("m1", "ann=A-1-1")

@@ -163,7 +163,6 @@ func (s *sender) handOver(ctx context.Context, h handover) error {
 
 		s.settledSales[t.ticket] = true
 		s.free[label(&t.Place)]--
-		s.addSpare(label(&t.Place), -1)
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package season
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/parterre/parterre/actors/chart"
 	"github.com/parterre/parterre/actors/seatmap"
@@ -13,7 +14,7 @@ import (
 func (r *run) freePlaces(ctx context.Context, match string) (map[string]int64, error) {
 	seats, err := r.api.SeatMap(ctx, match, client.Strong(), client.TakingFrom(r.Allotments...))
 	if client.CodeOf(err) == client.CodeUnknownAllotment {
-		return nil, fmt.Errorf("--allotment: %w", err)
+		return nil, fmt.Errorf("--allotment %s: %w", strings.Join(r.Allotments, ","), err)
 	}
 	if err != nil {
 		return nil, err
@@ -45,17 +46,23 @@ func (r *run) freePlaces(ctx context.Context, match string) (map[string]int64, e
 	return free, nil
 }
 
+// readOffers finds out whether the match has offers, and in a dry run also where they are.
+func (s *sender) readOffers(ctx context.Context) error {
+	places, err := s.api.Availability(ctx, s.match.Event, client.Strong())
+	if err != nil {
+		return err
+	}
+
+	s.hasOffers = places.Offered > 0
+	if s.hasOffers && s.DryRun {
+		s.spare, err = s.sparePlaces(ctx, s.match.Event, s.free)
+	}
+	return err
+}
+
 // sparePlaces returns an entry for each seat, table and area of a match that has an offered ticket: how many of its free
 // places can surely be sold without a resale. An offered place looks free, but its sale ends that ticket.
 func (r *run) sparePlaces(ctx context.Context, match string, free map[string]int64) (map[string]int64, error) {
-	places, err := r.api.Availability(ctx, match, client.Strong())
-	if err != nil {
-		return nil, err
-	}
-	if places.Offered == 0 { // always so at a node of 1.0.0, which cannot list offers
-		return nil, nil
-	}
-
 	// No answer tells in which allotment an offer is, so all of an area's offers count.
 	spare := map[string]int64{}
 	for order, err := range r.api.AllOrders(ctx, match, client.ListQuery{Offered: true, Limit: ordersPerPage}) {

@@ -26,7 +26,9 @@ type sender struct {
 	*plan
 	match *client.Event
 	free  map[string]int64
-	spare map[string]int64
+	spare map[string]int64 // only in a dry run: in a real run, the node refuses each resale
+
+	hasOffers bool
 	// isBeforeOffers says that the cluster has just refused the field no_resale, and so has no offers either.
 	isBeforeOffers bool
 
@@ -45,7 +47,7 @@ func (s *sender) send(ctx context.Context, lastOrder string) error {
 		if s.free, err = s.freePlaces(ctx, s.match.Event); err != nil {
 			return err
 		}
-		if s.spare, err = s.sparePlaces(ctx, s.match.Event, s.free); err != nil {
+		if err := s.readOffers(ctx); err != nil {
 			return err
 		}
 
@@ -169,62 +171,56 @@ func (s *sender) addSpare(place string, count int64) {
 	}
 }
 
-// inheritsStandingPlace reports whether a sale takes the standing place that the cancellation of its predecessor's
-// order has freed, in this run or an earlier one. Such a sale adds no ticket to the area, so it needs no spare place.
-func (s *sender) inheritsStandingPlace(t task) bool {
-	source := s.source(t.ticket)
-	if t.Area == "" || source == nil {
-		return false
-	}
-
-	// The orders decide, since staff may have given the member another place than the season ticket has.
-	isInArea := func(p client.Place) bool { return p.Area == t.Area }
-	wasFreed := func(r client.RemovedPlace) bool { return isInArea(r.Place) && r.Why == "cancelled" && !r.Resold }
-	return slices.ContainsFunc(s.orders[source.Ticket], func(o *client.Order) bool {
-		return slices.ContainsFunc(o.Places, isInArea) || slices.ContainsFunc(o.Removed, wasFreed)
-	})
-}
-
-// couldResell reports whether a sale could end an offered ticket. It is an estimate, so that a dry run can list such
-// sales. The node refuses those that it misses.
+// couldResell reports whether a dry run must expect that a sale would end an offered ticket.
 func (s *sender) couldResell(t task) bool {
 	spare, hasOffer := s.spare[label(&t.Place)]
-	return hasOffer && spare < 1 && !s.inheritsStandingPlace(t)
+	return hasOffer && spare < 1
+}
+
+func (s *sender) reportTaken(t task) {
+	s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
 }
 
 func (s *sender) reportResale(t task) {
 	s.report(t, "its sale could resell an offered ticket, whose seller would be due a refund or credit. "+
-		"If you want that, sell its place yourself, with its id as the reference")
+		"Check that --allotment names all allotments of members. "+
+		"If you want the resale, sell the place yourself, with the season ticket's id as the reference")
 }
 
 // possibleSales returns the planned sales that can succeed, and reports the others. A refused sale would be remembered
 // for a day, so runs that tried each minute would use up key after key.
 func (s *sender) possibleSales() (possible []task) {
-	for _, t := range s.sales {
-		if s.inheritsStandingPlace(t) {
-			s.addSpare(t.Area, -1) // first, so that no new member gets this place
-		}
-	}
-
-	for _, t := range s.sales {
+	for _, t := range s.successorsFirst() {
 		switch {
 		case s.lacksType(t):
 			s.report(t, "the match lacks the ticket type %q", t.Type)
 		case s.isBlocked(t):
 			s.report(t, "it waits until the order of an ended season ticket is cancelled")
 		case s.free[label(&t.Place)] < 1:
-			s.report(t, "the place is taken, or is not in the allotment %s", strings.Join(s.Allotments, " or "))
+			s.reportTaken(t)
 		case s.couldResell(t):
 			s.reportResale(t)
 		default:
-			if !s.inheritsStandingPlace(t) {
-				s.addSpare(label(&t.Place), -1)
-			}
+			s.addSpare(label(&t.Place), -1)
 			s.free[label(&t.Place)]--
 			possible = append(possible, t)
 		}
 	}
 	return possible
+}
+
+// successorsFirst returns the planned sales. Those that replace an order come first, so that no new member gets the
+// standing place that its cancellation has freed.
+func (s *sender) successorsFirst() []task {
+	var successors, others []task
+	for _, t := range s.sales {
+		if s.source(t.ticket) != nil {
+			successors = append(successors, t)
+		} else {
+			others = append(others, t)
+		}
+	}
+	return append(successors, others...)
 }
 
 // isBlocked reports whether a sale must wait for a problem of its family. It need not if all orders of its predecessor
@@ -275,10 +271,17 @@ func (s *sender) sell(ctx context.Context, tasks []task) error {
 	}
 
 	for _, t := range tasks {
-		switch refused := refusals[t.ticket]; {
-		case client.CodeOf(refused) == client.CodeInUse:
+		refused := refusals[t.ticket]
+		if refused == nil {
+			continue
+		}
+
+		switch client.CodeOf(refused) {
+		case client.CodeInUse:
 			s.reportResale(t)
-		case refused != nil:
+		case client.CodeSeatUnavailable, client.CodeNotEnoughSeats:
+			s.reportTaken(t)
+		default:
 			s.report(t, "the sale got %v", refused)
 		}
 	}
@@ -375,7 +378,7 @@ func earlierAnswer(o *client.Outcome) string {
 // A match with offers has the level: such a refusal then comes from a node that lags, and the sale must keep its field.
 func (s *sender) lacksField(err error, name string) bool {
 	problem, isRefused := errors.AsType[*client.Problem](err)
-	if !isRefused || s.match.Offers || s.spare != nil {
+	if !isRefused || s.match.Offers || s.hasOffers {
 		return false
 	}
 
