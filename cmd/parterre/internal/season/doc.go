@@ -9,7 +9,7 @@
 //	orders.go       read a match's orders for the changed tickets, or all of them
 //	plan.go         decide what to cancel and to sell; this step asks no node
 //	swaps.go        decide for the tickets that no link leads to, by counting the swapped tickets
-//	places.go       read which places are free, and which of them only through an offer
+//	places.go       read which places are free, and for a dry run which of them are offered
 //	heirs.go        find the sales that need the place of a cancelled order
 //	handover.go     send each of those in one batch with its cancellations
 //	send.go         send the other cancellations, and then the sales

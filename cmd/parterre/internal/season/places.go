@@ -55,17 +55,17 @@ func (s *sender) readOffers(ctx context.Context) error {
 
 	s.hasOffers = places.Offered > 0
 	if s.hasOffers && s.DryRun {
-		s.spare, err = s.sparePlaces(ctx, s.match.Event, s.free)
+		s.spare, err = s.sparePlaces(ctx)
 	}
 	return err
 }
 
-// sparePlaces returns an entry for each seat, table and area of a match that has an offered ticket: how many of its free
+// sparePlaces returns an entry for each seat, table and area that has an offered ticket: how many of its free
 // places can surely be sold without a resale. An offered place looks free, but its sale ends that ticket.
-func (r *run) sparePlaces(ctx context.Context, match string, free map[string]int64) (map[string]int64, error) {
+func (s *sender) sparePlaces(ctx context.Context) (map[string]int64, error) {
 	// No answer tells in which allotment an offer is, so all of an area's offers count.
 	spare := map[string]int64{}
-	for order, err := range r.api.AllOrders(ctx, match, client.ListQuery{Offered: true, Limit: ordersPerPage}) {
+	for order, err := range s.api.AllOrders(ctx, s.match.Event, client.ListQuery{Offered: true, Limit: ordersPerPage}) {
 		if err != nil {
 			return nil, err
 		}
@@ -76,7 +76,7 @@ func (r *run) sparePlaces(ctx context.Context, match string, free map[string]int
 		}
 	}
 	for place := range spare {
-		spare[place] = max(0, spare[place]+free[place])
+		spare[place] = max(0, spare[place]+s.free[place])
 	}
 	return spare, nil
 }

@@ -182,13 +182,16 @@ func (s *sender) reportTaken(t task) {
 }
 
 func (s *sender) reportResale(t task) {
-	s.report(t, "its sale could resell an offered ticket, whose seller would be due a refund or credit. "+
-		"Check that --allotment names all allotments of members. "+
-		"If you want the resale, sell the place yourself, with the season ticket's id as the reference")
+	text := "its sale could resell an offered ticket, whose seller would be due a refund or credit. "
+	if t.Area != "" {
+		text += "Check that --allotment names all allotments of members. "
+	}
+	s.report(t, "%sIf you want the resale, sell the place yourself, with the season ticket's id as the reference", text)
 }
 
-// possibleSales returns the planned sales that can succeed, and reports the others. A refused sale would be remembered
-// for a day, so runs that tried each minute would use up key after key.
+// possibleSales returns the planned sales whose places look free, and reports the others. Their refusal would be
+// remembered for a day, so runs that tried each minute would use up key after key. The refusal of a resale is not
+// remembered, so a real run leaves that decision to the node.
 func (s *sender) possibleSales() (possible []task) {
 	for _, t := range s.successorsFirst() {
 		switch {
@@ -209,8 +212,8 @@ func (s *sender) possibleSales() (possible []task) {
 	return possible
 }
 
-// successorsFirst returns the planned sales. Those that replace an order come first, so that no new member gets the
-// standing place that its cancellation has freed.
+// successorsFirst returns the planned sales. Those that replace an order come first: if standing places run short,
+// a member who had a ticket for the match has a better claim than a new member.
 func (s *sender) successorsFirst() []task {
 	var successors, others []task
 	for _, t := range s.sales {
