@@ -152,15 +152,18 @@ func TestStalledBodiesAreBoundedAndStopNoOtherClient(t *testing.T) {
 		t.Errorf("another client got %s", status)
 	}
 
-	// The memory is free again when the streams have ended.
+	// The memory is free again when the streams have ended. That is a moment after their handlers, so the first of the
+	// further streams may still be refused.
 	_ = stalled.conn.Close()
 	poll.For(t, "the stalled handlers to end", func() bool { return reading.Load() == 0 })
-	for range 100 {
-		if err := other.request("/", 1, heavy...); err != nil {
-			t.Fatal(err)
+	poll.For(t, "further streams to wait", func() bool {
+		for range 10 {
+			if err := other.request("/", 1, heavy...); err != nil {
+				t.Fatal(err)
+			}
 		}
-	}
-	poll.For(t, "further streams to wait", func() bool { return reading.Load() == 100 })
+		return reading.Load() >= 100
+	})
 }
 
 // The handlers have ended, since net/http buffers a short answer.
