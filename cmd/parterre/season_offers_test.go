@@ -72,7 +72,11 @@ func TestSeasonSyncResellsNoOfferedTicket(t *testing.T) {
 		}
 	}
 	wantOffers(c.syncWith(1, "would sell Kop", "--dry-run"), 3, 3)
-	wantOffers(c.syncWith(1, "Orders: 1 sold, 0 cancelled."), 3, 3)
+	output := c.syncWith(1, "Orders: 1 sold, 0 cancelled.")
+	wantOffers(output, 3, 3)
+	if strings.Count(output, "Check that --allotment") != 1 {
+		t.Errorf("only the standing place can be helped by another allotment:\n%s", output)
+	}
 
 	// A transfer keeps its standing place, and Dan's second ticket does not get it.
 	heir := c.pass(ann, "heir")

@@ -212,8 +212,8 @@ func (s *sender) possibleSales() (possible []task) {
 	return possible
 }
 
-// successorsFirst returns the planned sales. Those that replace an order come first: if standing places run short,
-// a member who had a ticket for the match has a better claim than a new member.
+// successorsFirst returns the planned sales. Those that replace an order come first, so that they get the standing
+// places that the handovers have left free before a new member does.
 func (s *sender) successorsFirst() []task {
 	var successors, others []task
 	for _, t := range s.sales {
