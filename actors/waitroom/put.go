@@ -100,7 +100,7 @@ func (r *Room) mistake(nowMillis int64, c *Config) (field, reason string) {
 	past := func(millis, was int64) bool { return millis != was && millis != 0 && millis < nowMillis-lateMillis }
 	switch {
 	case past(c.OpensMillis, r.config.OpensMillis):
-		return "opens_at", "is over: name the present time to open at once"
+		return "opens_at", "is over: leave it out to open at once"
 	case past(c.PreQueueOpensMillis, r.config.PreQueueOpensMillis):
 		return "prequeue_opens_at", "is over: leave it out to open at once"
 	}
