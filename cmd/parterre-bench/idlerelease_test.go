@@ -207,10 +207,12 @@ func TestAFollowerOfAReleaseForgetsOldKeysWithItsLeader(t *testing.T) {
 	events := &filling{events: 6, seats: 2_000, sold: 0.5, held: 0.1}
 	must(t, events.fill(t.Context(), p.Cluster, io.Discard))
 	events.api.Close()
+
+	// The holds must expire before the second step of the clock. Otherwise they are not a day old after it.
+	held := func() float64 { return p.total(p.Nodes[follower], "parterre_actors_places", `"held"`) }
+	poll.For(t, "the follower to count the holds", func() bool { return held() > 0 })
 	p.setClock(keysForgottenAfter)
-	poll.For(t, "the holds' expiry", func() bool {
-		return p.total(p.Nodes[follower], "parterre_actors_places", `"held"`) == 0
-	})
+	poll.For(t, "the holds' expiry", func() bool { return held() == 0 })
 	before := snapshotBytes()
 
 	// No client sends a command, and the release never asks to forget. So only the leader can shrink the snapshot.
