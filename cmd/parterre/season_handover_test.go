@@ -17,7 +17,6 @@ import (
 	"github.com/parterre/parterre/bench/nodes"
 	"github.com/parterre/parterre/cmd/cli"
 	"github.com/parterre/parterre/httpapi/client"
-	"github.com/parterre/parterre/internal/testing/poll"
 	"github.com/parterre/parterre/internal/testing/testbuild"
 )
 
@@ -215,8 +214,7 @@ var handoverStories = map[string]func(c *club){
 		bob := c.pass(ann, "bob")
 
 		// Within the transfer's millisecond, the cancellation would count as Ann's own, and Bob would get no order.
-		transferred := time.Now()
-		poll.For(c.T, "a later millisecond", func() bool { return time.Since(transferred) > 2*time.Millisecond })
+		time.Sleep(2 * time.Millisecond)
 		c.cancel(c.orderFor("m1", ann))
 		c.syncWith(cli.ExitFailure, "Orders: 1 sold, 0 cancelled.")
 		c.orderFor("m1", bob)

@@ -212,8 +212,8 @@ func (s *sender) possibleSales() (possible []task) {
 	return possible
 }
 
-// successorsFirst returns the planned sales. Those that replace an order come first, so that they get the standing
-// places that the handovers have left free before a new member does.
+// successorsFirst returns the planned sales. A sale that replaces an order comes before a new member's sale, so
+// the successor gets a standing place that the handovers have left free.
 func (s *sender) successorsFirst() []task {
 	var successors, others []task
 	for _, t := range s.sales {
