@@ -98,11 +98,18 @@ const lateMillis = 60_000
 // mistake returns the first setting that is almost certainly a mistake. A draw cannot be undone.
 func (r *Room) mistake(nowMillis int64, c *Config) (field, reason string) {
 	past := func(millis, was int64) bool { return millis != was && millis != 0 && millis < nowMillis-lateMillis }
+
+	// A partial change keeps a time that it leaves out. The older advice stays, since it is in the frozen levels' results.
+	reason = "is over: leave it out to open at once"
+	if r.keepsDraws {
+		reason = "is over: name the present time to open now"
+	}
+
 	switch {
 	case past(c.OpensMillis, r.config.OpensMillis):
-		return "opens_at", "is over: leave it out to open at once"
+		return "opens_at", reason
 	case past(c.PreQueueOpensMillis, r.config.PreQueueOpensMillis):
-		return "prequeue_opens_at", "is over: leave it out to open at once"
+		return "prequeue_opens_at", reason
 	}
 	return "", ""
 }
