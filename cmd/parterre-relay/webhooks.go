@@ -20,10 +20,13 @@ func newWebhooks(c *config) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "webhooks",
 		Short: "Send changes to URLs, signed as Standard Webhooks",
-		Long: "Send the changes that `parterre-relay postgres` copies to URLs, signed as Standard Webhooks: at least once, and\n" +
-			"each event's in their order. A failed message is retried for days. An endpoint that answers 410, or fails for\n" +
-			"longer than give_up_after, is switched off until it is resumed. An endpoint with a concurrency gets many messages\n" +
-			"at once, in sequence for each order.",
+		Long: "Send changes to your endpoints (URLs), signed in the format of Standard Webhooks. The changes come\n" +
+			"from the database that `parterre-relay postgres` fills.\n\n" +
+			"Each change is sent at least once, and the changes of one event are sent in sequence. If an endpoint\n" +
+			"has the setting concurrency, it gets many messages at once, and only the messages about the same\n" +
+			"order stay in sequence.\n\n" +
+			"A failed message is retried for days. If an endpoint answers with status 410, or fails for longer than\n" +
+			"the setting give_up_after, the relay switches the endpoint off until you resume it.",
 		Example: "  parterre-relay webhooks --config webhooks.yaml --database postgres://relay@db.example/sales",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -39,7 +42,8 @@ func newWebhooks(c *config) *cobra.Command {
 			})
 		},
 	}
-	cmd.Flags().StringVar(&file, "config", "webhooks.yaml", "file with the endpoints")
+	cmd.Flags().StringVar(&file, "config", "webhooks.yaml",
+		"YAML file that lists the endpoints (the receivers of the webhooks)")
 	c.registerMetrics(cmd)
 	cmd.AddCommand(newResume(c), newRemove(c))
 	return cmd

@@ -6,8 +6,10 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
@@ -36,7 +38,7 @@ func Settings(t *testing.T, newRoot func(cli.Streams) *cobra.Command, servers []
 	var settings string
 	for _, cmd := range serving {
 		settings += "## " + cmd.CommandPath() + "\n\n" + block(cmd.Long) +
-			table(slices.Concat(visible(cmd.LocalFlags()), visible(cmd.InheritedFlags())), notes)
+			table(slices.Concat(visible(cmd.LocalFlags()), visible(cmd.InheritedFlags())), readableDefault, notes)
 	}
 	Part(t, "reference/settings.md", root.Name(), settings)
 }
@@ -89,7 +91,7 @@ func describe(cmd *cobra.Command, servers []*cobra.Command) string {
 			text += "It takes the [settings of `" + server.CommandPath() + "`](settings.md#" + anchor(server) + ").\n\n"
 		}
 	}
-	text += table(flags, nil)
+	text += table(flags, plainDefault, nil)
 	for parent := cmd.Parent(); parent != nil; parent = parent.Parent() {
 		if parent.HasAvailablePersistentFlags() {
 			text += "The flags of [`" + parent.CommandPath() + "`](#" + anchor(parent) + ") apply, too.\n\n"
@@ -103,27 +105,58 @@ func describe(cmd *cobra.Command, servers []*cobra.Command) string {
 	return text
 }
 
-func table(flags []*pflag.Flag, notes []Note) string {
+func table(flags []*pflag.Flag, defaultOf func(*pflag.Flag) string, notes []Note) string {
 	if len(flags) == 0 {
 		return ""
 	}
 	text := Head("flag", "default", "meaning")
 	for _, flag := range flags {
-		name, value := Code("--"+flag.Name), flag.DefValue
+		name := Code("--" + flag.Name)
 		if flag.Shorthand != "" {
 			name += ", " + Code("-"+flag.Shorthand)
-		}
-		if _, isList := flag.Value.(pflag.SliceValue); isList || value == "[]" {
-			value = strings.Trim(value, "[]")
 		}
 		for _, note := range notes {
 			if line := note(flag.Name); line != "" {
 				name += "<br>" + line
 			}
 		}
-		text += Row(name, Code(value), Text(flag.Usage))
+		text += Row(name, Code(defaultOf(flag)), Text(flag.Usage))
 	}
 	return text + "\n"
+}
+
+// plainDefault returns a flag's default as pflag writes it, but a list without its brackets.
+func plainDefault(flag *pflag.Flag) string {
+	if _, isList := flag.Value.(pflag.SliceValue); isList || flag.DefValue == "[]" {
+		return strings.Trim(flag.DefValue, "[]")
+	}
+	return flag.DefValue
+}
+
+// readableDefault returns a setting's default with a large unit that the programs accept, such as 30d or 64MiB.
+func readableDefault(flag *pflag.Flag) string {
+	type unit struct {
+		size int64
+		name string
+	}
+	var amount int64 // stays 0 for a default that is no number
+	var units []unit
+	switch flag.Value.Type() {
+	case "duration":
+		d, _ := time.ParseDuration(flag.DefValue)
+		amount = int64(d)
+		units = []unit{{int64(24 * time.Hour), "d"}, {int64(time.Hour), "h"}, {int64(time.Minute), "m"}}
+	case "int64": // all 64-bit settings count bytes
+		amount, _ = strconv.ParseInt(flag.DefValue, 10, 64)
+		units = []unit{{1 << 30, "GiB"}, {1 << 20, "MiB"}, {1 << 10, "KiB"}}
+	}
+
+	for _, u := range units {
+		if amount > 0 && amount%u.size == 0 {
+			return strconv.FormatInt(amount/u.size, 10) + u.name
+		}
+	}
+	return plainDefault(flag)
 }
 
 func visible(set *pflag.FlagSet) (flags []*pflag.Flag) {

@@ -29,7 +29,8 @@ func OpenDatabase(ctx context.Context, url string, keys *store.Keys, log *slog.L
 // BackupDatabaseFlag defines --backup-database.
 func BackupDatabaseFlag(f *pflag.FlagSet, direct *string) {
 	f.StringVar(direct, "backup-database", os.Getenv(BackupDatabaseVariable),
-		"direct URL of PostgreSQL for backups, if --database leads to a pooler (default: --database)")
+		"URL at which backups reach PostgreSQL directly, if --database points to a connection pooler (default: "+
+			"--database)")
 	f.Lookup("backup-database").DefValue = "" // --help must not print the variable's password
 }
 
@@ -44,5 +45,6 @@ func DatabaseFlag(f *pflag.FlagSet, database *string) {
 func DatabaseFlags(f *pflag.FlagSet, database, keys *string) {
 	DatabaseFlag(f, database)
 	f.StringVar(keys, "keys", "shop.keys",
-		"file with the keys that encrypt names and sign tickets; serve creates it for a new database")
+		"file with the keys that encrypt names and sign tickets. For a new database, 'parterre-shop serve' creates "+
+			"the file.")
 }

@@ -31,9 +31,11 @@ type AuthorityFlags struct{ Directory, CA string }
 // Define adds the flags to a set.
 func (a *AuthorityFlags) Define(f *pflag.FlagSet) {
 	f.StringVar(&a.Directory, "acme-directory", certificate.LetsEncrypt,
-		"ACME authority that issues the shop's certificate; by using it you accept its terms")
+		"directory URL of the ACME authority that issues the shop's certificate. By using the authority, you accept "+
+			"its terms.")
 	f.StringVar(&a.CA, "acme-ca", "",
-		"root that signed the certificate of --acme-directory itself (PEM; default: those of this machine)")
+		"root certificate with which the shop verifies the server of --acme-directory (PEM; default: the roots that "+
+			"this machine trusts)")
 }
 
 // Read returns the authority's directory, and the roots that are trusted for it.
@@ -59,9 +61,12 @@ type HTTPSFlags struct {
 // Define adds the flags to a set.
 func (h *HTTPSFlags) Define(f *pflag.FlagSet) {
 	f.StringVar(&h.mode, "https", "off",
-		"auto = get and renew a certificate for --url, and serve without a proxy; off = serve at --http")
-	f.StringVar(&h.address, "https-address", ":443", "with --https auto: address to serve at, in place of --http")
-	f.StringVar(&h.redirect, "https-redirect", ":80", "with --https auto: address at which plain HTTP is redirected")
+		"auto (the shop gets and renews a certificate for --url, and serves HTTPS without a proxy) or off (the shop "+
+			"serves plain HTTP at --http)")
+	f.StringVar(&h.address, "https-address", ":443",
+		"with --https auto: address at which the shop serves HTTPS, in place of --http")
+	f.StringVar(&h.redirect, "https-redirect", ":80",
+		"with --https auto: address at which the shop redirects plain HTTP to HTTPS")
 	h.authority.Define(f)
 }
 

@@ -33,7 +33,8 @@ type PaymentFlags struct {
 
 func (p *PaymentFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&p.chosen, "payment-provider", Providers[0].Name,
-		"provider that takes new payments; each other provider refunds its own while its keys are set")
+		"provider that takes new payments. Any other provider still refunds the payments that it took, as long as its "+
+			"keys are set.")
 	p.Values = map[string]*string{}
 	for _, setup := range Providers {
 		for _, flag := range setup.Flags {
@@ -114,8 +115,13 @@ func IsPaymentSecret(name string) bool {
 func DescribePaymentSecrets() (help string) {
 	for _, setup := range Providers {
 		for _, s := range setup.Secrets {
-			help += fmt.Sprintf("  %-22s  %s\n", s.Name, s.Help)
+			help += DescribeVariable(s.Name, s.Help)
 		}
 	}
 	return help
+}
+
+// DescribeVariable returns a line of the help's table of variables. The first column fits the longest name.
+func DescribeVariable(name, help string) string {
+	return fmt.Sprintf("  %-*s  %s\n", len(BackupDatabaseVariable), name, help)
 }

@@ -67,50 +67,62 @@ func (s *Settings) Define(f *pflag.FlagSet) {
 	f.StringVar(&s.URL, "url", "http://127.0.0.1:8090", "address of the shop as buyers reach it")
 	f.StringVar(&s.Name, "name", "Tickets", "name of the shop")
 	f.StringVar(&s.colour, "colour", "",
-		"colour of the shop's pages, as #14532d: dark enough for white text (default: green)")
-	f.StringVar(&s.logo, "logo", "", "picture beside the shop's name, also on paper (SVG, PNG or JPEG; default: none)")
-	f.StringVar(&s.typeface, "typeface", "", "font of the shop's pages (a WOFF2 file; default: the device's own)")
+		"colour of the shop's pages, such as #14532d. The colour must be dark enough for white text. (default: green)")
+	f.StringVar(&s.logo, "logo", "",
+		"picture beside the shop's name, on web pages and printed documents (SVG, PNG or JPEG; default: none)")
+	f.StringVar(&s.typeface, "typeface", "",
+		"font of the shop's pages (a WOFF2 file; default: the font of the visitor's device)")
 	f.StringVar(&s.fontFolder, "fonts", "",
-		"directory with fonts for tickets in other scripts, tried before this machine's (default: none)")
+		"directory with fonts for tickets in other writing systems. The shop tries these fonts before the fonts "+
+			"installed on this machine. (default: none)")
 	f.StringSliceVar(&s.Endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
 	f.StringVar(&s.CA, "ca", "",
-		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates (PEM; default: the authorities that this machine "+
+			"trusts)")
 	DatabaseFlags(f, &s.Database, &s.Keys)
 	BackupDatabaseFlag(f, &s.BackupDatabase)
 	f.StringVar(&s.From, "mail-from", NoSender, "sender of mails")
 	f.IntVar(&s.mailWorkers, "mail-workers", jobs.UsualWorkers,
-		"mails about orders that are sent at once, each on a connection of its own")
+		"number of mails about orders that the shop sends at the same time, each on its own connection")
 	f.StringVar(&s.Texts, "texts", "",
-		"directory with texts of your own by language, as de/terms.txt and de/pay.txt (default: none)")
-	f.StringVar(&s.ZoneName, "time-zone", "Local", "time zone in which times are shown, as Europe/Zurich")
-	f.DurationVar(&s.Returns, "returns", 0, "buyers can return tickets until this long before an event; 0 = no returns")
+		"directory with your own texts for each language, such as de/terms.txt and de/pay.txt (default: none)")
+	f.StringVar(&s.ZoneName, "time-zone", "Local", "time zone in which times are shown, such as Europe/Zurich")
+	f.DurationVar(&s.Returns, "returns", 0,
+		"buyers can return tickets until this long before an event. If 0, buyers cannot return tickets.")
 	f.DurationVar(&s.refundAfter, "refund-cancelled", 0,
-		"delay, such as 24h, before buyers are refunded automatically for an event that was cancelled outside "+
-			"the staff's pages; 0 = only when the box office cancels their orders")
+		"delay, such as 24h, after which the shop automatically refunds the buyers of an event that was cancelled "+
+			"outside the staff's pages. If 0, buyers are refunded only when the box office cancels their orders.")
 	f.IntVar(&s.RetireDays, RetireFlag, 0,
-		"days after its end at which an event is deleted from the cluster, at least 30; its orders stay readable (0 = never)")
+		"delete an event from the cluster this many days (at least 30) after the event ends. Its orders stay "+
+			"readable. If 0, the shop deletes no events.")
 	f.StringVar(&s.AddressHeader, "address-header", "",
-		"header in which your proxy writes the buyer's address, as X-Real-IP, for the rules against fraud (default: none)")
+		"header in which your proxy writes the buyer's IP address, such as X-Real-IP. The rules against fraud use "+
+			"that address. (default: none)")
 	f.StringSliceVar(&s.proxies, "trusted-proxies", nil,
-		"all proxies in front, as address or network,…: only they may name the buyer, in X-Forwarded-For or --address-header")
+		"list of the IP addresses or networks of all proxies in front of the shop. Only these proxies may name the "+
+			"buyer's address, in X-Forwarded-For or in the header of --address-header.")
 	f.IntVar(&s.PerAddress, "purchases-per-address", 20,
-		"purchases that one IP address may start in 10 minutes, paid or not; a company or mobile network shares "+
-			"one address (0 = no limit)")
+		"maximum number of purchases, paid or not, that one IP address may start in 10 minutes. Note that the users "+
+			"of a company or mobile network share one address. If 0, there is no limit.")
 	f.StringVar(&s.Beacon.URL, "beacon", "",
-		"drand server from which ballots are drawn, as https://api.drand.sh (default: staff paste the signature)")
+		"drand server that supplies the public random value for drawing ballots, such as https://api.drand.sh. If "+
+			"empty, staff paste that value (drand's signature) by hand.")
 	f.StringVar(&s.Staff.Issuer, "staff-issuer", "",
-		"the provider that staff sign in with, as the nodes' --oidc-issuer (default: API keys of the cluster)")
+		"OpenID Connect provider with which staff sign in. Use the same URL as the nodes' --oidc-issuer. If empty, "+
+			"staff sign in with API keys of the cluster.")
 	f.StringVar(&s.Staff.Client, "staff-client", "parterre",
-		"the shop's client ID at --staff-issuer; the same as the nodes' --oidc-audience")
+		"the shop's client ID at --staff-issuer. Use the same ID as the nodes' --oidc-audience.")
 	f.StringVar(&s.Members.Issuer, "members-issuer", "",
 		"the OpenID Connect provider for buyers who have an account with you (default: none)")
 	f.StringVar(&s.Members.Client, "members-client", "parterre-shop", "the shop's client ID at --members-issuer")
 	f.StringSliceVar(&s.Frames, "help-desk-frames", nil,
-		"origins of pages that may show the search for orders in a frame, as https://theatre.zendesk.com")
+		"origins of the pages that may show the shop's order search in a frame, such as https://theatre.zendesk.com")
 	f.StringSliceVar(&s.EmbedIn, "embed-in", nil,
-		"your own sites, in which buyers may choose seats with embed.js, as https://www.theatre.example (default: none)")
+		"your own websites on which buyers may choose seats with embed.js, such as https://www.theatre.example "+
+			"(default: none)")
 	f.BoolVar(&s.NoProviderFees, "no-provider-fees", false,
-		"do not book the payment provider's fees and payouts, as when another shop on the same account does")
+		"do not record the payment provider's fees and payouts in the shop's books. Use this, for example, if another "+
+			"shop on the same provider account records them.")
 	s.passes.define(f)
 	s.Payments.define(f)
 }
@@ -195,9 +207,11 @@ type WalletFlags struct{ apple, Google, Issuer string }
 
 func (w *WalletFlags) define(f *pflag.FlagSet) {
 	f.StringVar(&w.apple, "apple-wallet", "",
-		"certificate of a pass type, its key and Apple's WWDR certificate in one file (PEM; experimental; default: no pass)")
+		"PEM file for Apple Wallet passes, with the certificate of your pass type, that certificate's private key, "+
+			"and Apple's WWDR certificate (experimental; default: no passes)")
 	f.StringVar(&w.Google, "google-wallet", "",
-		"key file of a service account that makes passes for --google-wallet-issuer (experimental; default: no passes)")
+		"key file of the service account that creates Google Wallet passes for --google-wallet-issuer (experimental; "+
+			"default: no passes)")
 	f.StringVar(&w.Issuer, "google-wallet-issuer", "", "the issuer ID that Google has given you")
 }
 

@@ -33,7 +33,8 @@ func withConfig(commands ...*cobra.Command) []*cobra.Command {
 			continue
 		}
 		path, run := cmd.Flags().String("config", "",
-			"file with the shop's flags and variables, as "+server.ShopSettings+"; flags and variables override it"), cmd.RunE
+			"settings file with values for the shop's flags and variables, such as "+server.ShopSettings+". "+
+				"The command line and the environment override the file."), cmd.RunE
 		cmd.RunE = func(cmd *cobra.Command, args []string) error {
 			if !cmd.Flags().Changed("config") {
 				return run(cmd, args)

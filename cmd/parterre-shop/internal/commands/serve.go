@@ -19,24 +19,26 @@ import (
 func newServe(std cli.Streams) *cobra.Command {
 	s := app.NewSettings(slog.New(slog.NewJSONHandler(std.Err, nil)))
 	var directory, metrics string
+	describe := app.DescribeVariable
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Serve the shop",
-		Long: "Serve the shop. It makes its tables itself. Secrets are read from the environment:\n\n" +
-			"  " + cli.KeyVariable + "            API key of the cluster, best with the roles box_office and planner\n" +
+		Long: "Serve the shop. The shop creates its own database tables. It reads secrets from these environment\n" +
+			"variables:\n\n" +
+			describe(cli.KeyVariable, "API key of the cluster, ideally with the roles box_office and planner") +
 			app.DescribePaymentSecrets() +
-			"  " + app.MailVariable + "      mail server, as smtp://user:password@mail.example:587\n" +
-			"  " + app.StaffVariable + "  client secret at the staff's sign-in provider, for --staff-client\n" +
-			"  " + app.MembersVariable + "  client secret at the members' sign-in provider, for --members-client\n" +
-			"  " + app.HelpDeskVariable + "       zendesk://MAIL%2Ftoken:TOKEN@NAME.zendesk.com?webhook=SECRET, or\n" +
-			"                                freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET\n" +
-			"  " + app.AnalyticsVariable + "       ga4://SECRET@G-ID, mixpanel://TOKEN@api.mixpanel.com, or both\n" +
-			"  " + app.DatabaseVariable + "  instead of --database\n" +
-			"  " + app.BackupDatabaseVariable + "  instead of --backup-database\n\n" +
-			"Staff can set Stripe, mail, name, time zone, look, legal texts and returns under Settings. A flag, variable or\n" +
-			"file wins over the page.\n\n" +
-			"With --shops it serves several shops. Each has a file of these settings, with lines like 'name: " +
-			"City Theatre'.",
+			describe(app.MailVariable, "mail server, such as smtp://user:password@mail.example:587") +
+			describe(app.StaffVariable, "client secret of --staff-client at the staff's sign-in provider") +
+			describe(app.MembersVariable, "client secret of --members-client at the members' sign-in provider") +
+			describe(app.HelpDeskVariable, "zendesk://MAIL%2Ftoken:TOKEN@NAME.zendesk.com?webhook=SECRET, or") +
+			describe("", "freshdesk://KEY:X@NAME.freshdesk.com?webhook=SECRET") +
+			describe(app.AnalyticsVariable, "ga4://SECRET@G-ID, mixpanel://TOKEN@api.mixpanel.com, or both") +
+			describe(app.DatabaseVariable, "instead of --database") +
+			describe(app.BackupDatabaseVariable, "instead of --backup-database") +
+			"\nOn the page Settings, staff can set Stripe, mail, and the shop's name, time zone, look, legal texts\n" +
+			"and returns. A flag, variable or settings file overrides a value from that page.\n\n" +
+			"With --shops, one process serves several shops. Each shop has its own settings file, with lines like\n" +
+			"'name: City Theatre'.",
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			tracer, flush := tracing.Start("parterre-shop", cli.Version(), rand.Text(), s.Log)
@@ -65,10 +67,13 @@ func newServe(std cli.Streams) *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	f.StringVar(&s.Listen, "http", "127.0.0.1:8090", "address to serve at, behind a proxy with a certificate")
+	f.StringVar(&s.Listen, "http", "127.0.0.1:8090",
+		"address at which the shop serves plain HTTP, behind a proxy that has the TLS certificate")
 	f.StringVar(&directory, "shops", "",
-		"directory with a file for each of several shops, as city.yaml; host names tell them apart (default: one shop)")
-	f.StringVar(&metrics, "metrics", "", "address for Prometheus, as 127.0.0.1:9290 (default: none)")
+		"directory with one settings file for each shop, such as city.yaml. The host name of a request selects the "+
+			"shop. (default: a single shop)")
+	f.StringVar(&metrics, "metrics", "",
+		"address that serves metrics for Prometheus, such as 127.0.0.1:9290 (default: none)")
 	s.Define(f)
 	s.HTTPS.Define(f)
 	return cmd

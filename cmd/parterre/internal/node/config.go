@@ -176,45 +176,52 @@ func (c *Config) register(f *pflag.FlagSet) {
 }
 
 func (c *Config) registerNode(f *pflag.FlagSet) {
-	f.StringVar(&c.Node, "node", c.Node, "this node's name, one of --cluster")
+	f.StringVar(&c.Node, "node", c.Node, "name of this node. If --cluster is set, that list must include the name.")
 	f.StringVar(&c.Data, "data", c.Data, "this node's data directory")
 	f.StringVar(&c.HTTP, "http", c.HTTP, "address of the HTTP API")
 	f.StringVar(&c.Peer, "peer", c.Peer, "address of the peer port, where the other nodes reach this one")
-	f.StringVar(&c.Admin, "admin", c.Admin, "address that serves metrics and Go's profiler (pprof); empty = none")
+	f.StringVar(&c.Admin, "admin", c.Admin,
+		"admin address, which serves metrics and Go's profiler (pprof). If empty, the node has no admin address.")
 }
 
 func (c *Config) registerMembership(f *pflag.FlagSet) {
 	f.StringVar(&c.Cluster, "cluster", c.Cluster,
-		"founding nodes as name=host:port,… (peer ports); only for a node without data (default: this node alone)")
+		"founding nodes of the cluster, as a list of name=host:port with their peer ports. Only a node without data "+
+			"needs the list. (default: this node alone)")
 	f.StringVar(&c.Join, "join", c.Join,
-		"members of a running cluster as host:port,… (peer ports) that a node without data joins, "+
-			"once 'parterre member add' has named it")
+		"members of a running cluster, as a list of host:port with their peer ports. A node without data joins that "+
+			"cluster after you add the node with 'parterre member add'.")
 	f.StringVar(&c.Role, "role", c.Role,
-		"role of a joining node: voter (learns, then votes once promoted) or gateway (never votes)")
+		"role of a joining node: voter (copies the data first, and votes after its promotion) or gateway (never votes)")
 	f.StringVar(&c.KeyFile, "key-file", c.KeyFile,
-		"file with an API key of the role gateway, with which a gateway without --node joins by itself; it leaves when it is stopped "+
-			"(default: the variable "+cli.KeyVariable+")")
+		"file with an API key that has the role gateway. A gateway without --node uses the key to join the cluster by "+
+			"itself, and leaves the cluster when it is stopped. (default: the variable "+cli.KeyVariable+")")
 	f.StringVar(&c.Advertise, "advertise", c.Advertise,
-		"address at which the others reach a joining node's peer port (default: --peer)")
+		"address at which the other nodes reach the peer port of a joining node (default: --peer)")
 	f.StringVar(&c.AdvertiseHTTP, "advertise-http", c.AdvertiseHTTP,
-		"host:port of this node in clients' lists of nodes; while it leads, the others name it in their answers "+
-			"(default: --http, with the peer address's host if it has none)")
+		"host:port of this node, as clients have it in their lists of nodes. While this node is a leader, the other "+
+			"nodes name this address in their answers. (default: --http; if --http names no host, the host of the "+
+			"peer address is used)")
 	f.IntVar(&c.Partitions, "partitions", c.Partitions,
-		"number of Raft groups, fixed when the cluster is founded; 0 = as it was founded, 1 for a new cluster")
+		"number of partitions (Raft groups), which is fixed when the cluster is founded. If 0, an existing cluster "+
+			"keeps its number, and a new cluster gets 1 partition.")
 }
 
 func (c *Config) registerStorage(f *pflag.FlagSet) {
-	f.StringVar(&c.LogStore, "log-store", c.LogStore, "log store of a new data directory: wal (raft-wal) or bolt "+
-		"(raft-boltdb); an existing one keeps its own (default wal)")
+	f.StringVar(&c.LogStore, "log-store", c.LogStore,
+		"how a new data directory stores the Raft log: wal (raft-wal) or bolt (raft-boltdb). An existing directory "+
+			"keeps its store. (default: wal)")
 	f.BoolVar(&c.DirectWrites, "direct-writes", c.DirectWrites,
-		"let the kernel write the log past the page cache, which can be faster; for wal on ext4 and xfs")
+		"write the Raft log with direct I/O, which bypasses the page cache and can be faster. This applies only to "+
+			"the log store wal on ext4 and xfs.")
 	RegisterEncryptionKeys(f, &c.EncryptionKeyFile)
 
 	f.Int64Var(&c.SnapshotSendBytes, "snapshot-send-bytes", c.SnapshotSendBytes,
 		"bytes per second at which a partition's snapshot is sent to a follower")
-	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes, "take a snapshot after this many bytes of log")
+	f.Int64Var(&c.SnapshotBytes, "snapshot-bytes", c.SnapshotBytes,
+		"bytes that a partition writes to its log before it takes the next snapshot")
 	f.Int64Var(&c.ChangesBytes, "changes-bytes", c.ChangesBytes,
-		"bytes that the change feed keeps in each partition; 0 = record no changes")
+		"bytes that the change feed keeps in each partition. If 0, the node records no changes.")
 	f.DurationVar(&c.ChangesAge, "changes-age", c.ChangesAge, "how long the change feed keeps a change")
 }
 
@@ -226,128 +233,143 @@ func (c *Config) registerRaftTimes(f *pflag.FlagSet) {
 	f.DurationVar(&c.RaftLease, "raft-lease", c.RaftLease,
 		"a leader steps down after this long without answers from a majority")
 	f.DurationVar(&c.RaftCommit, "raft-commit", c.RaftCommit,
-		"an idle leader sends its followers the commit index this often")
+		"interval at which an idle leader sends the commit index to its followers")
 }
 
 func (c *Config) registerArchive(f *pflag.FlagSet) {
 	f.StringVar(&c.Archive, "archive", c.Archive,
-		"where to back up the log: file:///directory that all nodes share, or "+
-			"s3://bucket/prefix?endpoint=host:port&region=name (without TLS, add &insecure=true); empty = no backups; "+
-			"none = no backups, and no advice about them")
+		"where to back up the Raft log: file:///directory (all nodes must share the directory) or "+
+			"s3://bucket/prefix?endpoint=host:port&region=name (add &insecure=true for S3 without TLS). If empty, the "+
+			"node makes no backups, and advises you to set an address. The value none turns off both the backups and "+
+			"that advice.")
 	f.DurationVar(&c.ArchiveInterval, "archive-interval", c.ArchiveInterval,
-		"interval between backups: this much may be lost if all nodes are lost")
+		"interval between backups. If all nodes are lost, the writes of the last interval may be lost.")
 	f.IntVar(&c.ArchiveDays, "archive-days", c.ArchiveDays,
-		"days for which any moment can be restored; older backups are deleted; 0 = keep all")
+		"how many days back you can restore the cluster to any moment. Older backups are deleted. If 0, all backups "+
+			"are kept.")
 	RegisterArchiveKeys(f, &c.ArchiveKeyFile)
 }
 
 func (c *Config) registerNodeLimits(f *pflag.FlagSet) {
 	f.IntVar(&c.QueueCommands, "queue-commands", c.QueueCommands,
-		"commands that may wait to be written to a partition's log; more get status 429")
+		"maximum number of commands (writes) that wait to be written to a partition's log. Further commands get "+
+			"status 429.")
 	f.IntVar(&c.EventCommands, "event-commands", c.EventCommands,
-		"commands that may be in flight for one event; more get status 429")
+		"maximum number of commands (writes) in progress for one event. Further commands get status 429.")
 	f.IntVar(&c.ConcurrentRequests, "concurrent-requests", c.ConcurrentRequests,
-		"HTTP requests that may be in flight; more get status 429")
+		"maximum number of HTTP requests in progress. Further requests get status 429.")
 	f.IntVar(&c.Connections, "connections", c.Connections,
-		"HTTP connections that may be open; idle and stalled ones make room (default: derived from the limit on open files)")
-	f.IntVar(&c.Streams, "streams", c.Streams, "streams that may be open; more get status 429")
+		"maximum number of open HTTP connections. At the limit, the node closes idle or stalled connections to accept "+
+			"new connections. If 0, the node derives the number from its limit on open files.")
+	f.IntVar(&c.Streams, "streams", c.Streams,
+		"maximum number of open streams of operations. Further streams get status 429.")
 	f.IntVar(&c.StreamOperations, "stream-operations", c.StreamOperations,
-		"operations of one stream that may be in flight before the node stops reading it")
+		"maximum number of operations in progress on one stream. At the limit, the node pauses reading that stream.")
 	f.DurationVar(&c.RequestTimeout, "request-timeout", c.RequestTimeout,
-		"time after which an undecided request gets status 503 or 504")
+		"time after which a request that has no result yet gets status 503 or 504")
 }
 
 func (c *Config) registerAPI(f *pflag.FlagSet) {
 	f.BoolVar(&c.FastFail, "fast-fail", c.FastFail,
 		"let the leader refuse requests for sold seats at once, without writing them to the Raft log")
 	f.BoolVar(&c.FastHTTP, "fast-http", c.FastHTTP,
-		"serve ordinary HTTP/1.1 requests, also with TLS, without Go's net/http, which is slower; net/http still "+
-			"serves HTTP/2 and all other requests")
+		"serve ordinary HTTP/1.1 requests, with or without TLS, with Parterre's own server, which is faster than Go's "+
+			"net/http. HTTP/2 and all other requests still go to net/http.")
 
 	f.StringVar(&c.PublicURLs, "public-urls", c.PublicURLs,
-		"where browsers reach the nodes, as https://host[/path],…: waiting room and desk fail over between them "+
-			"(default: the page's own address)")
+		"addresses at which browsers reach the nodes, as a list of https://host[/path]. If one address fails, the "+
+			"pages of the waiting room and the on-sale desk switch to another address. (default: the page's own "+
+			"address)")
 	f.StringVar(&c.TrustedProxies, "trusted-proxies", c.TrustedProxies,
-		"proxies whose X-Forwarded-For names the client, as address or network,…; empty = none")
-	f.StringVar(&c.Auth, "auth", c.Auth, "what to do with requests that no key allows: off (allow them), "+
-		"warn (allow and log them) or on (refuse them); empty = the cluster's mode, set by 'parterre access'")
+		"list of IP addresses or networks of proxies. The node trusts these proxies to name the client in "+
+			"X-Forwarded-For. If empty, the node trusts no proxy.")
+	f.StringVar(&c.Auth, "auth", c.Auth,
+		"what to do with requests that no API key allows: off (allow them), warn (allow and log them) or on (refuse "+
+			"them). If empty, the node uses the cluster's mode, which 'parterre access' sets.")
 }
 
 func (c *Config) registerRecording(f *pflag.FlagSet) {
 	f.StringVar(&c.Record, "record", c.Record,
-		"directory for traces of shoppers' requests, for parterre-bench replay; empty = none")
+		"directory in which the node records shoppers' requests as trace files, for 'parterre-bench replay'. If "+
+			"empty, the node records no traces.")
 	f.Int64Var(&c.RecordFileBytes, "record-file-bytes", c.RecordFileBytes, "size at which a new trace file starts")
 	f.DurationVar(&c.RecordFileAge, "record-file-age", c.RecordFileAge, "age at which a new trace file starts")
 }
 
 func (c *Config) registerTLS(f *pflag.FlagSet) {
 	f.StringVar(&c.Authority, "authority", c.Authority,
-		"file with the cluster's own CA certificate and its private key (PEM); the node then issues and renews "+
-			"its certificates for peer port and API itself")
+		"file with the cluster's own CA certificate and its private key (PEM). With this file, the node issues and "+
+			"renews its own certificates for the peer port and the HTTP API.")
 	f.BoolVar(&c.HTTPPlain, "http-plain", c.HTTPPlain, "serve the HTTP API without TLS, although --authority is set")
 	f.StringVar(&c.HTTPNames, "http-names", c.HTTPNames,
-		"further DNS names or IP addresses,… for the API's certificate of --authority, such as a balancer's name")
+		"list of additional DNS names or IP addresses, such as a load balancer's name, for the API certificate that "+
+			"the node issues with --authority")
 	f.StringVar(&c.HTTPCert, "http-cert", c.HTTPCert,
-		"certificate of the HTTP API with its chain (PEM); empty = no TLS, or a certificate of --authority")
+		"certificate of the HTTP API with its chain (PEM). If empty, the API has no TLS, unless the node issues its "+
+			"own certificate with --authority.")
 	f.StringVar(&c.HTTPKey, "http-key", c.HTTPKey, "private key of --http-cert (PEM)")
 	f.StringVar(&c.AdminCert, "admin-cert", c.AdminCert,
-		"certificate of the admin address with its chain (PEM); empty = no TLS")
+		"certificate of the admin address with its chain (PEM). If empty, the admin address has no TLS.")
 	f.StringVar(&c.AdminKey, "admin-key", c.AdminKey, "private key of --admin-cert (PEM)")
 	f.StringVar(&c.AdminHosts, "admin-hosts", c.AdminHosts,
-		"host names,… accepted at the admin address, besides localhost, this machine's name and addresses")
+		"list of additional host names that the admin address accepts in the Host header. IP addresses, localhost and "+
+			"this machine's name are always accepted.")
 	f.StringVar(&c.PeerCert, "peer-cert", c.PeerCert, "certificate for mutual TLS between nodes (PEM)")
 	f.StringVar(&c.PeerKey, "peer-key", c.PeerKey, "private key of --peer-cert (PEM)")
 	f.StringVar(&c.PeerCA, "peer-ca", c.PeerCA, "certificate authority that signs the nodes' certificates (PEM)")
 	f.StringVar(&c.PeerNames, "peer-names", c.PeerNames,
-		"what happens to a node whose certificate does not carry its name: off (nothing), warn (it is logged), "+
-			"on (it is refused); always on with --authority")
+		"what to do with a node whose certificate lacks that node's name: off (accept the node), warn (accept and log "+
+			"it) or on (refuse it). With --authority, the value is always on.")
 }
 
 // registerProcess adds the flags for the logs, and for the way in which the process ends.
 func (c *Config) registerProcess(f *pflag.FlagSet) {
 	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
-		"time after --drain-delay to hand over leaderships and finish requests")
+		"time that a stopping node has, after --drain-delay, to hand over its leader roles and finish its requests")
 	f.DurationVar(&c.DrainDelay, "drain-delay", c.DrainDelay,
-		"time after SIGTERM in which /readyz fails but requests are still served, so that load balancers "+
-			"stop sending; the default covers three failed checks 2 s apart (HAProxy), "+
-			"and the 5 s that Kubernetes may take")
+		"time after SIGTERM during which /readyz fails but the node still serves requests, so that load balancers can "+
+			"stop sending requests. The default covers three failed checks 2 s apart (HAProxy), and the 5 s that "+
+			"Kubernetes may take.")
 
 	f.StringVar(&c.LogLevel, "log-level", c.LogLevel, "debug, info, warn or error")
 	f.StringVar(&c.AccessLog, "access-log", c.AccessLog,
-		"file that gets a JSON line for each HTTP request, reopened at SIGHUP; - = standard output "+
+		"file that gets a JSON line for each HTTP request, or - for standard output. SIGHUP reopens the file. "+
 			"(default: no access log)")
-	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "json, text, or auto (text on a terminal)")
+	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "json, text or auto (text on a terminal, otherwise json)")
 	f.BoolVar(&c.Sysexits, "sysexits", c.Sysexits,
-		"for service managers: exit with 78 for invalid settings and 75 for temporary file errors, instead of 2")
+		"for service managers: use exit code 78 for invalid settings and 75 for temporary file errors, instead of "+
+			"exit code 2")
 }
 
 // registerClientLimits adds the flags for per-client limits. Their help texts explain the defaults.
 func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 	f.StringVar(&c.RateNew, "rate-new", c.RateNew,
-		"rate limit for one IP address without an API key or token, on holds and sales, such as 20/s,40 (rate "+
-			"and burst); empty = no limit")
+		"rate limit for new holds and sales that one IP address requests without an API key or token, such as 20/s,40 "+
+			"(rate and burst). If empty, there is no limit.")
 	f.StringVar(&c.RateExisting, "rate-existing", c.RateExisting,
-		"rate limit for one IP address without an API key or token, on all requests except holds, sales and "+
-			"waiting rooms; empty = no limit")
+		"rate limit for the requests that one IP address sends without an API key or token, except new holds, sales "+
+			"and requests to waiting rooms. If empty, there is no limit.")
 	f.StringVar(&c.RatePerKey, "rate-per-key", c.RatePerKey,
-		"rate limit for requests and operations with one API key; a key serves a whole shop, so the default "+
-			"exceeds what three nodes on two cores handle")
+		"rate limit for the requests and operations of one API key. One key serves a whole shop, so the default is "+
+			"more than three nodes on two cores can handle.")
 	f.StringVar(&c.RatePerBuyer, "rate-per-buyer", c.RatePerBuyer,
-		"rate limit for one buyer's requests with buyer tokens; a person who picks seats in three tabs stays "+
-			"below the default")
+		"rate limit for the requests that one buyer sends with buyer tokens. A person who picks seats in three "+
+			"browser tabs stays below the default.")
 	f.StringVar(&c.RatePerAddress, "rate-per-address", c.RatePerAddress,
-		"rate limit for requests with buyer tokens from one IP address; the default lets 200 people behind it "+
-			"open the seat map in the same second")
+		"rate limit for the requests that one IP address sends with buyer tokens. The default lets 200 people who "+
+			"share an address open the seat map in the same second.")
 
 	f.IntVar(&c.UnpaidPerBuyer, "unpaid-per-buyer", c.UnpaidPerBuyer,
-		"unpaid places that one buyer may hold at an event with buyer tokens; the default is two holds of 8; 0 = no limit")
+		"maximum number of unpaid places that one buyer may hold with buyer tokens at one event. The default allows "+
+			"two holds of 8 places. If 0, there is no limit.")
 	f.IntVar(&c.UnpaidPerAddress, "unpaid-per-address", c.UnpaidPerAddress,
-		"unpaid places that all buyers at one IP address may hold at an event with buyer tokens; the default is "+
-			"200 people with 5 places each; 0 = no limit")
+		"maximum number of unpaid places that all buyers at one IP address may hold with buyer tokens at one event. "+
+			"The default allows 5 places each for 200 people. If 0, there is no limit.")
 
 	f.Int64Var(&c.BodiesPerClient, "bodies-per-client", c.BodiesPerClient,
-		"bytes of large request bodies that one API key or IP address may have in flight; the default is half "+
-			"of the node's limit")
+		"maximum bytes of large request bodies that the node is still receiving from one API key or IP address. The "+
+			"default is half of the node's limit for all clients.")
 	f.IntVar(&c.ConnsPerAddress, "connections-per-address", c.ConnsPerAddress,
-		"HTTP connections that one address may have open (default: seven eighths of --connections, since it may be a balancer's)")
+		"maximum number of open HTTP connections from one IP address. If 0, the limit is seven eighths of "+
+			"--connections, since the address may belong to a load balancer.")
 }

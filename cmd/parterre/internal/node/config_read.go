@@ -22,7 +22,8 @@ import (
 func ServeFlags(cmd *cobra.Command) (settings *Config, file *string) {
 	c := DefaultConfig()
 	c.register(cmd.Flags())
-	file = cmd.Flags().String("config", "", "settings as YAML; flags and PARTERRE_* variables override it")
+	file = cmd.Flags().String("config", "",
+		"YAML file with settings. Flags and PARTERRE_* variables override the file.")
 	return &c, file
 }
 

@@ -30,16 +30,21 @@ type signInConfig struct {
 
 func (c *signInConfig) register(f *pflag.FlagSet) {
 	f.StringVar(&c.Issuer, "oidc-issuer", "",
-		"OpenID Connect provider whose tokens are accepted in place of API keys, as https://…; empty = none")
+		"https URL of an OpenID Connect provider whose tokens the node accepts in place of API keys. If empty, the "+
+			"node accepts no provider's tokens.")
 	f.StringVar(&c.Audience, "oidc-audience", "",
-		"Parterre's client ID at the provider; tokens for other clients are refused")
-	f.StringVar(&c.RolesClaim, "oidc-roles-claim", c.RolesClaim, "token claim that lists the roles; dots select "+
-		"nested fields")
+		"Parterre's client ID at --oidc-issuer. The node refuses tokens for other clients.")
+	f.StringVar(&c.RolesClaim, "oidc-roles-claim", c.RolesClaim,
+		"claim (field of a token) that lists the roles. Use dots to name a nested field.")
 	f.StringVar(&c.RoleMap, "oidc-role-map", "",
-		"the provider's role names, as word=role,…; other names are ignored (default: the provider uses Parterre's names)")
-	f.StringVar(&c.ACR, "oidc-acr", "", "values,… of the claim acr, one of which a token must have; empty = any")
+		"list of name=role that maps the provider's role names to Parterre's roles. Names that are not in the list "+
+			"are ignored. (default: the provider uses Parterre's role names)")
+	f.StringVar(&c.ACR, "oidc-acr", "",
+		"list of accepted values of the claim acr (the level of the sign-in). A token must have one of these values. "+
+			"If empty, the claim is not checked.")
 	f.StringVar(&c.AMR, "oidc-amr", "",
-		"values,… of the claim amr, such as mfa, one of which a token must have; empty = any")
+		"list of accepted values of the claim amr (the methods of the sign-in), such as mfa. A token must have one of "+
+			"these values. If empty, the claim is not checked.")
 }
 
 // settings returns the validated sign-in settings, or nil if there is no provider.

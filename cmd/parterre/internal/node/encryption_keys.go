@@ -11,14 +11,16 @@ import (
 // RegisterEncryptionKeys adds the flag --encryption-key-file.
 func RegisterEncryptionKeys(f *pflag.FlagSet, file *string) {
 	f.StringVar(file, EncryptionKeySetting, os.Getenv(EnvName(EncryptionKeySetting)),
-		"file of age identities, one per line, that encrypt data directories and archives: the first encrypts new data, "+
-			"the others decrypt older data (default: no encryption)")
+		"file with the keys that encrypt data directories and archives: one private key (identity) of the tool age on "+
+			"each line. The first key encrypts new data, and the other keys decrypt older data. (default: no "+
+			"encryption)")
 }
 
 // RegisterArchiveKeys adds the flag --archive-key-file.
 func RegisterArchiveKeys(f *pflag.FlagSet, file *string) {
 	f.StringVar(file, ArchiveKeySetting, os.Getenv(EnvName(ArchiveKeySetting)),
-		"file like that of --encryption-key-file, whose keys encrypt only the archive; 'parterre setup' makes one")
+		"file with keys that encrypt only the archive, in the same format as --encryption-key-file. 'parterre setup' "+
+			"creates such a file.")
 }
 
 // LoadEncryptionKeys reads the file of --encryption-key-file. It returns nil if file is "".

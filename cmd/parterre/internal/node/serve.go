@@ -29,10 +29,13 @@ func newServe(std cli.Streams) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "serve",
 		Short: "Run one node until SIGTERM, then drain",
-		Long: "Run one node. A node without data waits for all founding nodes of --cluster, founds the cluster with them and\n" +
-			"serves; or, with --join, waits until a running cluster counts it as a member. A node with data starts at once.\n" +
-			"A gateway without --node joins by itself, under a name for this start only, and leaves when it is stopped.\n" +
-			"On SIGTERM the node drains: it fails /readyz, hands over its leaderships, and empties its queues.",
+		Long: "Run one node. A node with data starts at once. A node without data waits for all nodes of --cluster,\n" +
+			"founds the cluster with them, and then serves requests. With --join, it waits instead until a running\n" +
+			"cluster has added it as a member.\n\n" +
+			"A gateway without --node joins the cluster by itself, with a new name at each start. It leaves the\n" +
+			"cluster when it is stopped.\n\n" +
+			"On SIGTERM, the node drains: /readyz fails, the node hands its leader roles over to other nodes, and\n" +
+			"it finishes the work in its queues.",
 	}
 
 	// Errors in the command line go through logExit, too, so that they get the log's format.

@@ -46,7 +46,7 @@ var Setup = pay.Setup{
 		{Name: KeyVariable, Help: "Stripe's secret key"},
 		{Name: WebhookVariable, Help: "Stripe's secret for webhooks, which go to /webhooks/payment"},
 	},
-	Flags: []pay.Setting{{Name: URLFlag, Help: "address of another provider with Stripe's API"}},
+	Flags: []pay.Setting{{Name: URLFlag, Help: "URL of a provider that offers Stripe's API, in place of Stripe"}},
 	New: func(values map[string]string, network *http.Client) pay.Provider {
 		return &Client{
 			URL: values[URLFlag], Secret: values[KeyVariable], WebhookSecret: values[WebhookVariable], HTTP: network,
