@@ -23,7 +23,8 @@ const (
 )
 
 var limitUsed = prometheus.NewDesc("parterre_cluster_limit_used_ratio",
-	"The used share of a limit that waiting does not lift. For an event's limit: of the partition's fullest event.",
+	"How much of a capacity limit is used (1 = all). Unlike a full queue, such a limit does not clear by itself. "+
+		"For a limit per event, the value is for the partition's fullest event.",
 	[]string{"limit", "partition"}, nil)
 
 // limitsCollector reports the used share of each limit. For the limits of single events it reports only the fullest

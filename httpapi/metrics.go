@@ -32,26 +32,30 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	m := &metrics{
 		requests: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "parterre_http_requests_total",
-			Help: "Requests answered, by route, method and status; " +
-				"operations of batches and streams as routes of their own.",
+			Help: "Answered requests, by route, method and status. " +
+				"Each operation of a batch or stream also counts, under a route such as \"/v1/stream hold\".",
 		}, []string{"route", "method", "status"}),
 		seconds: prometheus.NewHistogramVec(prometheus.HistogramOpts{
-			Name: "parterre_http_request_seconds", Help: "Time from a request's header to the end of its answer.",
+			Name:    "parterre_http_request_seconds",
+			Help:    "Time from the arrival of a request's header to the end of the answer.",
 			Buckets: []float64{.0005, .001, .002, .004, .008, .016, .032, .064, .128, .256, .512, 1, 2, 5, 10},
 		}, []string{"route"}),
 		inFlight: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "parterre_http_in_flight_requests",
-			Help: "Requests in flight, by lane; each operation of a batch counts as one; lane stream counts streams.",
+			Help: "Requests in progress, by lane (class of requests). " +
+				"Each operation of a batch counts as one request. The lane \"stream\" counts open streams.",
 		}, []string{"lane"}),
 		refused: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "parterre_http_refused_total", Help: "Requests refused because a limit was reached, by lane and reason.",
 		}, []string{"lane", "reason"}),
 		unauthorized: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "parterre_http_unauthorized_total",
-			Help: "Requests and operations that no key allowed, by route and reason: refused, or with --auth warn only counted.",
+			Help: "Requests and operations that no API key allowed, by route and reason. " +
+				"They are refused, unless --auth warn lets them pass.",
 		}, []string{"route", "reason"}),
 		chunkOperations: prometheus.NewHistogram(prometheus.HistogramOpts{
-			Name: "parterre_http_stream_chunk_operations", Help: "Operations of a stream that were submitted together.",
+			Name:    "parterre_http_stream_chunk_operations",
+			Help:    "How many operations of a stream the node submitted at once.",
 			Buckets: prometheus.ExponentialBuckets(1, 4, 6),
 		}),
 	}

@@ -58,25 +58,34 @@ func newMetrics(registerer prometheus.Registerer, partition uint32) *metrics {
 	}
 
 	entries := factory.NewCounterVec(prometheus.CounterOpts{
-		Name: "entries_total", Help: "Entries proposed by this node, by kind.",
+		Name: "entries_total", Help: "Log entries that this node proposed, by kind: commands or checkpoint.",
 	}, []string{"kind"})
 	m := &metrics{
-		registerer:    registerer,
-		batchCommands: histogram("batch_commands", "Commands per proposed entry.", prometheus.ExponentialBuckets(1, 2, 11)),
-		entryBytes:    histogram("entry_bytes", "Bytes per proposed entry.", prometheus.ExponentialBuckets(64, 4, 11)),
-		proposeSeconds: histogram("propose_seconds", "From proposing an entry to its results: replication, fsync, apply.",
+		registerer: registerer,
+		batchCommands: histogram("batch_commands", "How many commands are in each log entry that this node proposes.",
+			prometheus.ExponentialBuckets(1, 2, 11)),
+		entryBytes: histogram("entry_bytes", "Size of each log entry that this node proposes.",
+			prometheus.ExponentialBuckets(64, 4, 11)),
+		proposeSeconds: histogram("propose_seconds",
+			"Time from proposing a log entry until its results are known. "+
+				"This includes replication, fsync and applying the entry.",
 			prometheus.ExponentialBuckets(0.000_1, 2, 16)),
-		applySeconds: histogram("apply_seconds", "Time to apply one batch of committed entries.",
+		applySeconds: histogram("apply_seconds", "Time to apply one batch of committed log entries.",
 			prometheus.ExponentialBuckets(0.000_01, 2, 18)),
-		overloaded:     counter("overloaded_total", "Batches refused because the proposer's queue was full."),
-		mismatches:     counter("checkpoint_mismatches_total", "Checkpoints at which this replica's state hash differed."),
-		restores:       counter("restores_total", "Snapshots restored into the state machine."),
-		restoreSeconds: gauge("restore_seconds", "Duration of the last restore."),
+		overloaded: counter("overloaded_total",
+			"Batches of commands that were refused because the queue for the log was full."),
+		mismatches: counter("checkpoint_mismatches_total",
+			"Checkpoints at which the hash of this node's state differed from the leader's hash."),
+		restores: counter("restores_total",
+			"Snapshots that this node loaded to restore its copy of the partition."),
+		restoreSeconds: gauge("restore_seconds", "How long this node took to load the last snapshot."),
 		snapshots:      counter("snapshots_total", "Snapshots written."),
 		snapshotBytes:  gauge("snapshot_bytes", "Size of the last snapshot written."),
-		snapshotTime:   gauge("snapshot_seconds", "Duration of writing the last snapshot."),
-		reopens: counter("reopens_total", "Raft instances reopened: after repeated snapshot installs (raft#697), "+
-			"or a stuck leadership transfer."),
+		snapshotTime:   gauge("snapshot_seconds", "How long this node took to write the last snapshot."),
+		reopens: counter("reopens_total",
+			"Times that this node restarted Raft for the partition. "+
+				"Either a leadership transfer was stuck, or the log contradicted the leader's snapshot. "+
+				"In the second case, Raft would install the snapshot again and again (hashicorp/raft issue 697)."),
 	}
 
 	m.byKind[kindCommands] = entries.WithLabelValues("commands")
@@ -117,16 +126,21 @@ func (m *metrics) restored(took time.Duration) {
 
 var (
 	commandsDesc = prometheus.NewDesc("commands_total",
-		"Commands decided while this node led, by command and result.", []string{"command", "result"}, nil)
-	leaderDesc  = desc("leader_state", "1 while this node leads the partition and takes proposals.")
-	termDesc    = desc("term_number", "Raft's term.")
-	queueDesc   = desc("queue_commands", "Commands that wait for the next entry.")
-	appliedDesc = desc("applied_index", "Index of the newest entry applied by the state machine.")
-	commitDesc  = desc("committed_index", "Index of the newest entry known to be committed.")
-	checkDesc   = desc("checkpoint_index", "Index at which the state hash was compared last.")
-	haltedDesc  = desc("halted_state", "1 once the partition has halted on this node.")
-	aheadDesc   = desc("log_time_ahead_seconds",
-		"How far the log's time is ahead of this node's clock. No hold expires until the clock catches up.")
+		"Commands that were decided while this node was the leader, by command and result.",
+		[]string{"command", "result"}, nil)
+	leaderDesc  = desc("leader_state", "1 while this node is the partition's leader and accepts commands.")
+	termDesc    = desc("term_number", "The current Raft term (election number) on this node.")
+	queueDesc   = desc("queue_commands", "Commands that wait in the queue for the next log entry.")
+	appliedDesc = desc("applied_index",
+		"Index of the newest log entry that this node has applied to its copy of the partition.")
+	commitDesc = desc("committed_index", "Index of the newest committed log entry, as far as this node knows.")
+	checkDesc  = desc("checkpoint_index",
+		"Log index of this node's last checkpoint. "+
+			"At a checkpoint, a node compares the hash of its state with the leader's hash.")
+	haltedDesc = desc("halted_state", "1 if the partition has halted on this node.")
+	aheadDesc  = desc("log_time_ahead_seconds",
+		"How far the cluster's time in the log is ahead of this node's clock. "+
+			"No hold expires until the clock catches up.")
 )
 
 func desc(name, help string) *prometheus.Desc {

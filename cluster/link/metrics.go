@@ -27,32 +27,41 @@ func NewMetrics(r prometheus.Registerer) *Metrics {
 	factory := promauto.With(r)
 	return &Metrics{
 		ended: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_link_forwarded_commands_total", Help: "Forwarded commands that ended, by peer and outcome.",
+			Name: "parterre_link_forwarded_commands_total",
+			Help: "Commands that this node finished forwarding to another node, by outcome: decided, refused, " +
+				"unknown or unreachable.",
 		}, []string{"peer", "outcome"}),
 		inFlight: factory.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "parterre_link_in_flight_commands", Help: "Forwarded commands that wait for an answer, by peer.",
+			Name: "parterre_link_in_flight_commands",
+			Help: "Commands that this node has forwarded to another node, and that still wait for an answer.",
 		}, []string{"peer"}),
 		connects: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_link_connects_total", Help: "Attempts to connect a link, by peer and outcome.",
+			Name: "parterre_link_connects_total",
+			Help: "Attempts to open a link to another node, by outcome: connected or failed. " +
+				"A link is a connection for forwarding commands.",
 		}, []string{"peer", "outcome"}),
 		lost: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_link_lost_total", Help: "Link connections that were lost, by peer.",
+			Name: "parterre_link_lost_total", Help: "Links to another node that were lost.",
 		}, []string{"peer"}),
 		perFrame: factory.NewHistogram(prometheus.HistogramOpts{
-			Name: "parterre_link_frame_commands", Help: "Commands per request frame that was sent.",
+			Name: "parterre_link_frame_commands", Help: "How many commands this node forwarded in one message (frame).",
 			Buckets: prometheus.ExponentialBuckets(1, 4, 6),
 		}),
 		served: factory.NewCounter(prometheus.CounterOpts{
-			Name: "parterre_link_served_commands_total", Help: "Commands of other nodes that this node answered.",
+			Name: "parterre_link_served_commands_total",
+			Help: "Commands that other nodes forwarded to this node, and that this node answered.",
 		}),
 		refused: factory.NewCounter(prometheus.CounterOpts{
-			Name: "parterre_link_refused_commands_total", Help: "Commands of other nodes that this node did not take.",
+			Name: "parterre_link_refused_commands_total",
+			Help: "Commands that other nodes forwarded to this node, and that this node refused.",
 		}),
 		malformed: factory.NewCounter(prometheus.CounterOpts{
-			Name: "parterre_link_malformed_total", Help: "Frames that could not be read.",
+			Name: "parterre_link_malformed_total",
+			Help: "Messages (frames) that this node received on a link and could not decode.",
 		}),
 		exchangeds: factory.NewCounter(prometheus.CounterOpts{
-			Name: "parterre_link_served_exchanges_total", Help: "Status exchanges that this node answered.",
+			Name: "parterre_link_served_exchanges_total",
+			Help: "Status messages from other nodes that this node answered.",
 		}),
 	}
 }

@@ -17,14 +17,18 @@ func newMetrics(r prometheus.Registerer) *metrics {
 	factory := promauto.With(r)
 	return &metrics{
 		refused: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_peer_refused_total", Help: "Incoming connections of the peer port that were refused, by reason.",
+			Name: "parterre_peer_refused_total",
+			Help: "Incoming connections that this node refused on its peer port (the port for other nodes), by reason.",
 		}, []string{"reason"}),
 		dials: factory.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_peer_dials_total", Help: "Outgoing connections to peer ports, by kind and outcome.",
+			Name: "parterre_peer_dials_total",
+			Help: "Attempts to connect to another node's peer port, by kind of connection and outcome: " +
+				"welcome (accepted), refused or unreachable.",
 		}, []string{"kind", "outcome"}),
 		open: factory.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "parterre_peer_open_connections",
-			Help: "Accepted connections of the peer port, by kind and direction.",
+			Help: "Open connections between this node and other nodes, by kind and direction (in or out). " +
+				"Only accepted connections count.",
 		}, []string{"kind", "direction"}),
 	}
 }

@@ -54,7 +54,7 @@ func newPostgres(c *config) *cobra.Command {
 			defer api.Close()
 			copied := newPartitionCounter(c, "parterre_relay_changes_total", "Changes copied into the database.")
 			missing := newPartitionCounter(c, "parterre_relay_changes_missing_total",
-				"Changes that the cluster did not keep until they were copied.")
+				"Changes that the cluster deleted before the relay had copied them.")
 			return c.serve(cmd.Context(), func(ctx context.Context, db *sql.DB) error {
 				if keptDays > 0 {
 					pruning := guard.Task(c.log, "pruning changes")

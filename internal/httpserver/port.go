@@ -53,7 +53,8 @@ func newPort(l net.Listener, o Options, log *slog.Logger) *port {
 	labels := prometheus.Labels{"port": o.Name}
 	p.refused = metrics.NewCounter(prometheus.CounterOpts{
 		Name: "parterre_http_refused_connections_total", ConstLabels: labels,
-		Help: "New connections that were closed because a limit was reached and no other connection could make room.",
+		Help: "New connections that were refused because a limit was reached, " +
+			"and no other connection could be closed to make room.",
 	})
 	p.cut = metrics.NewCounter(prometheus.CounterOpts{
 		Name: "parterre_http_cut_connections_total", ConstLabels: labels,
@@ -63,7 +64,8 @@ func newPort(l net.Listener, o Options, log *slog.Logger) *port {
 		Name: "parterre_http_open_connections", Help: "Open connections.", ConstLabels: labels,
 	}, func() float64 { return float64(p.open.Load()) })
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "parterre_http_connections_limit", Help: "Connections that may be open.", ConstLabels: labels,
+		Name: "parterre_http_connections_limit",
+		Help: "The maximum number of open connections on the port.", ConstLabels: labels,
 	}, func() float64 { return float64(p.maxOpen.Load()) })
 	return p
 }

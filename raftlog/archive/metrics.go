@@ -22,16 +22,23 @@ func newMetrics(s *Shipper) *metrics {
 		return factory.NewCounter(prometheus.CounterOpts{Name: name, Help: help})
 	}
 	factory.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "behind_seconds", Help: "How long the archive has lacked an entry that this node knows as committed.",
+		Name: "behind_seconds",
+		Help: "How long a committed log entry has been missing from the backup archive, as far as this node knows.",
 	}, func() float64 {
 		return s.lag.behind(s.Replica.Archived(), s.Replica.Status().Committed, time.Now()).Seconds()
 	})
 	return &metrics{
-		failures: counter("failures_total", "Failed attempts to ship to the archive. They are retried."),
-		bytes:    counter("bytes_total", "Compressed bytes of the log that this node shipped."),
-		gaps:     counter("gaps_total", "Gaps in the archive: the log was trimmed first, or objects were lost."),
+		failures: counter("failures_total",
+			"Failed attempts to copy the log or a snapshot to the backup archive. The node tries again."),
+		bytes: counter("bytes_total",
+			"Bytes of the log that this node copied to the backup archive, after compression."),
+		gaps: counter("gaps_total",
+			"Gaps in the backup archive. Either log entries were deleted before they were copied, "+
+				"or the archive lost files."),
 		snapshotTime: factory.NewGauge(prometheus.GaugeOpts{
-			Name: "snapshot_time_seconds", Help: "Log time of the newest snapshot that this node shipped, since 1970.",
+			Name: "snapshot_time_seconds",
+			Help: "Time of the newest snapshot that this node copied to the backup archive. " +
+				"This is the cluster's time in the log, as Unix time.",
 		}),
 	}
 }

@@ -19,17 +19,20 @@ type metrics struct {
 
 func newMetrics(r prometheus.Registerer, partition uint32) (*metrics, error) {
 	seconds := prometheus.NewHistogramVec(prometheus.HistogramOpts{
-		Name:    "parterre_disk_store_seconds",
-		Help:    "Time of one access to a group's files, fsync included.",
+		Name: "parterre_disk_store_seconds",
+		Help: "Duration of one operation on a partition's Raft files, including fsync. " +
+			"The operations append, trim and read work on the log, snapshot works on snapshots, " +
+			"and stable stores Raft's term and vote.",
 		Buckets: prometheus.ExponentialBuckets(50e-6, 2, 18), // 50 µs to 6.6 s
 	}, []string{"partition", "op"})
 	bytes := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "parterre_disk_store_bytes_total",
-		Help: "Payload bytes written to a group's files.",
+		Help: "Bytes written to a partition's Raft files, by operation. Only the payload counts.",
 	}, []string{"partition", "op"})
 	appends := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "parterre_disk_appends_total",
-		Help: "Appends to a log of kind wal, by way: direct (no thread waits) or cached (page cache and fdatasync).",
+		Help: "Writes to the log, with --log-store wal only. Each write is either " +
+			"direct (direct I/O, which blocks no thread) or cached (through the page cache, with fdatasync).",
 	}, []string{"partition", "way"})
 	var err error
 	if appends, err = register(r, appends); err != nil {

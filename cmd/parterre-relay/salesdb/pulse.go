@@ -21,7 +21,7 @@ func NewPulse(registerer prometheus.Registerer, name string) *Pulse {
 	p := &Pulse{}
 	p.asked.Store(new(time.Now()))
 	registerer.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: name, Help: "Seconds for which writes to the database have failed or had no answer.",
+		Name: name, Help: "How long writes to the database have been failing or getting no answer.",
 	}, p.SilentSeconds))
 	return p
 }

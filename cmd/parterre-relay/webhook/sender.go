@@ -57,19 +57,24 @@ func NewSender(config *Config, db *sql.DB, log *slog.Logger, registry prometheus
 	return &Sender{
 		config: config, db: db, log: log, began: time.Now(),
 		sent: metrics.NewCounterVec(prometheus.CounterOpts{
-			Name: "parterre_relay_webhooks_total", Help: "Attempts to send a change, by outcome: sent or failed.",
+			Name: "parterre_relay_webhooks_total",
+			Help: "Attempts to send a change as a webhook, by outcome: sent or failed.",
 		}, []string{"endpoint", "outcome"}),
 		off: metrics.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "parterre_relay_webhook_endpoint_off", Help: "1 for an endpoint that is switched off since it failed too long.",
+			Name: "parterre_relay_webhook_endpoint_off",
+			Help: "1 if the endpoint is switched off, because it answered with status 410 or failed for too long.",
 		}, []string{"endpoint"}),
 		backlogMessages: metrics.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "parterre_relay_webhook_backlog_messages", Help: "Copied changes that an endpoint wants and has not accepted.",
+			Name: "parterre_relay_webhook_backlog_messages",
+			Help: "Changes in the database that an endpoint subscribes to, but has not accepted yet.",
 		}, []string{"endpoint"}),
 		backlogSeconds: metrics.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "parterre_relay_webhook_backlog_seconds", Help: "Age of the oldest change in an endpoint's backlog, or 0.",
+			Name: "parterre_relay_webhook_backlog_seconds",
+			Help: "Age of the oldest change that an endpoint has not accepted yet. 0 means that no change is waiting.",
 		}, []string{"endpoint"}),
 		copyLag: metrics.NewGaugeVec(prometheus.GaugeOpts{
-			Name: "parterre_relay_webhook_copy_lag_seconds", Help: "Seconds by which the copy is behind the cluster.",
+			Name: "parterre_relay_webhook_copy_lag_seconds",
+			Help: "How far the copy in the database is behind the cluster.",
 		}, nil),
 	}
 }

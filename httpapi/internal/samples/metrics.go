@@ -9,14 +9,17 @@ import (
 // An event has 4 + 13 series, and 3 for each of its 9 rooms at most.
 var (
 	placesMetric = prometheus.NewDesc("parterre_event_places",
-		"Places of a followed event: free, held, sold or blocked.", []string{"event", "state"}, nil)
+		"Places of a followed event, by state: free, held, sold or blocked.", []string{"event", "state"}, nil)
 	visitorsMetric = prometheus.NewDesc("parterre_event_visitors",
-		"Visitors of a followed event's room: waiting or inside.", []string{"event", "room", "state"}, nil)
+		"Visitors in a waiting room of a followed event, by state: waiting or inside.",
+		[]string{"event", "room", "state"}, nil)
 	speedMetric = prometheus.NewDesc("parterre_event_room_speed_ratio",
-		"Share of its rate at which a room calls visitors. Below 1, slow commits have slowed it.",
+		"How fast a waiting room lets visitors in, as a share of its full rate. "+
+			"Below 1, the room has slowed down because writes to the log are slow.",
 		[]string{"event", "room"}, nil)
 	refusedMetric = prometheus.NewDesc("parterre_event_refused_total",
-		"Holds, sales, confirmations, joins and entries of a followed event that this node refused.",
+		"Requests for a followed event that this node refused: holds, sales, confirmations, "+
+			"and requests to join or enter a waiting room.",
 		[]string{"event", "code"}, nil)
 )
 

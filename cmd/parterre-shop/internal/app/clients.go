@@ -15,7 +15,8 @@ func (c *Config) Clients() clients.Reader {
 func refusalsMetric(w *clients.Watch) prometheus.GaugeFunc {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_one_address_refusals",
-		Help: "Purchases refused in ten minutes to the one IP address that causes most refusals (5 to 200); 0 = " +
-			"there is no such address.",
+		Help: "Purchases that the limit per IP address refused in the last ten minutes. " +
+			"Only an address that causes most of these refusals counts. " +
+			"The value is 5 to 200, or 0 if there is no such address.",
 	}, func() float64 { return float64(w.Findings().Refusals) })
 }

@@ -75,7 +75,8 @@ func (c *Config) freeBytes() float64 {
 func (c *Config) diskMetric(db *store.Store) prometheus.GaugeFunc {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_disk_free_bytes",
-		Help: "Free bytes on SQLite's disk; NaN = unknown. With PostgreSQL, 0 for ten minutes after a write found no room.",
+		Help: "Free bytes on the disk of the SQLite database. NaN means unknown. " +
+			"With PostgreSQL, the value is 0 for ten minutes after a write failed because the disk was full.",
 	}, func() float64 {
 		if db.WasFullWithin(10 * time.Minute) {
 			return 0
@@ -123,7 +124,8 @@ func backupMetric(db *store.Store) prometheus.GaugeFunc {
 	const patience = time.Second
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_backup_age_seconds",
-		Help: "Time since the last nightly backup, or since setup; 0 = none is expected; NaN = unknown.",
+		Help: "Time since the last nightly backup, or since setup if there is no backup yet. " +
+			"0 means that no backup is expected. NaN means that the age is unknown.",
 	}, func() float64 {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()

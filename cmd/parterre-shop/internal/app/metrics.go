@@ -70,11 +70,16 @@ func (e *Exporter) Handler() http.Handler {
 	e.Ports = process
 	process.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	e.closed = prometheus.NewGaugeVec(prometheus.GaugeOpts{
-		Name: "parterre_shop_closed", Help: "1 while the shop of a file in --shops does not serve.",
+		Name: "parterre_shop_closed",
+		Help: "1 while a shop is not serving requests. The label names the shop's file in --shops.",
 	}, []string{"file"})
 	process.MustRegister(e.closed,
-		counter(sqlcount.StatementsMetric, "SQL statements, without begin and commit.", &sqlcount.Statements),
-		counter(sqlcount.TransactionsMetric, "Transactions, also if they share a commit.", &sqlcount.Transactions))
+		counter(sqlcount.StatementsMetric,
+			"SQL statements that the shop ran, not counting begin, commit, rollback and savepoints.",
+			&sqlcount.Statements),
+		counter(sqlcount.TransactionsMetric,
+			"Database transactions that the shop ran. Transactions that share one commit count separately.",
+			&sqlcount.Transactions))
 	return promhttp.HandlerFor(prometheus.Gatherers{process, e},
 		promhttp.HandlerOpts{ErrorHandling: promhttp.ContinueOnError})
 }

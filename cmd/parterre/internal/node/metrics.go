@@ -24,7 +24,7 @@ func newRegistry(dataDir string) (*prometheus.Registry, error) {
 		collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name:        "parterre_build_info",
-			Help:        "Always 1; the label is the version.",
+			Help:        "Always 1. The label shows the program's version.",
 			ConstLabels: prometheus.Labels{"version": cli.Version()},
 		}, func() float64 { return 1 }),
 	)
@@ -62,6 +62,7 @@ func registerDisk(registry *prometheus.Registry, dataDir string) {
 		func(r diskfree.Room) uint64 { return r.Bytes })
 	gauge("parterre_disk_free_inodes", "Free inodes on the data directory's file system.",
 		func(r diskfree.Room) uint64 { return r.FreeInodes })
-	gauge("parterre_disk_size_inodes", "All inodes of the data directory's file system; 0 if it has no such limit.",
+	gauge("parterre_disk_size_inodes",
+		"Total inodes of the data directory's file system. 0 means that their number is not limited.",
 		func(r diskfree.Room) uint64 { return r.Inodes })
 }

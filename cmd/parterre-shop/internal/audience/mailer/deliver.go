@@ -180,13 +180,17 @@ func (p *Post) Register(registry prometheus.Registerer) {
 	p.watched = &atomic.Pointer[Server]{}
 	p.watched.Store(p.Server)
 	p.sent = metrics.NewCounterVec(prometheus.CounterOpts{
-		Name: "parterre_shop_mails_total", Help: "Tries to send a mail, by what the mail server answered.",
+		Name: "parterre_shop_mails_total",
+		Help: "Attempts to send an email. The result is taken (accepted), refused (not retried), " +
+			"deferred (retried later), blocked (the server refuses the shop's account) " +
+			"or unavailable (the server is down, or refuses the shop before a recipient is named).",
 	}, []string{"result"})
 	for _, result := range []Kind{taken, Refused, Deferred, Blocked, Unavailable} {
 		p.sent.WithLabelValues(string(result)) // so that increase() sees the first one
 	}
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{
-		Name: "parterre_shop_mail_paused", Help: "1 while all mails wait, since the mail server is away or refuses the shop.",
+		Name: "parterre_shop_mail_paused",
+		Help: "1 while all emails wait, because the mail server is unavailable or refuses the shop.",
 	}, func() float64 {
 		if p.watched.Load().Trouble() != nil {
 			return 1

@@ -47,7 +47,8 @@ func newCheck(how Check, metrics promauto.Factory) *check {
 	}
 	metrics.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "parterre_shop_failing_seconds", ConstLabels: prometheus.Labels{"part": string(c.Part)},
-		Help: "Seconds for which cluster, database, provider or mail server has failed the shop's checks.",
+		Help: "How long a part has been failing the shop's health checks. " +
+			"The parts are the cluster, the database, the payment provider and the mail server.",
 	}, func() float64 {
 		failed, _ := c.state()
 		return failed.Seconds()

@@ -43,15 +43,24 @@ func New(registry prometheus.Registerer, tracer trace.Tracer, log *slog.Logger, 
 	w := &Watch{
 		log: log, tracer: tracer,
 		requests: counter("parterre_shop_requests_total",
-			"Requests, without probes. Status 499 means that the client left before the answer.", "route", "status"),
-		requestSeconds: histogram("parterre_shop_request_seconds", "Time of a request, without streams.", "route"),
+			"HTTP requests, not counting health probes. Status 499 means that the client left before the answer.",
+			"route", "status"),
+		requestSeconds: histogram("parterre_shop_request_seconds",
+			"Time to answer a request. Streams of server-sent events are not measured.", "route"),
 		steps: counter("parterre_shop_purchase_steps_total",
-			"Steps of purchases. The result is the next step, waiting, skipped or error.", "step", "result"),
-		stepSeconds: histogram("parterre_shop_purchase_step_seconds", "Time of a step, with its transaction.", "step"),
+			"Steps of purchases that the shop ran. The result is the name of the next step, "+
+				"or one of these: waiting (the step runs again later), skipped or error.",
+			"step", "result"),
+		stepSeconds: histogram("parterre_shop_purchase_step_seconds",
+			"Duration of one step of a purchase, including the step's database transaction.", "step"),
 		calls: counter("parterre_shop_calls_total",
-			"Calls to cluster, provider and mail server: ok, refused, denied (401, 403), busy, error or cancelled.",
+			"Calls to the cluster, the payment provider and the mail server. "+
+				"The result is ok, refused (only this call), denied (key or account rejected, as with 401 or 403), "+
+				"busy (try later), error or cancelled (by the caller).",
 			"part", "result"),
-		callSeconds: histogram("parterre_shop_call_seconds", "Time that a request or step waited for a call.", "part"),
+		callSeconds: histogram("parterre_shop_call_seconds",
+			"How long a request or a background step waited for a call to the cluster, "+
+				"the payment provider or the mail server.", "part"),
 	}
 	for _, part := range []Part{Cluster, Provider, Mail} {
 		for _, result := range []Result{OK, Refused, Denied, Busy, Error, Cancelled} {

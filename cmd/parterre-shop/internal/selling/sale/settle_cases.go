@@ -174,7 +174,8 @@ func (s *Sale) CasesOf(ctx context.Context, purchase string) ([]Case, error) {
 }
 
 var casesMetric = prometheus.NewDesc("parterre_shop_money_cases",
-	"Cases on the staff's page Open items. All kinds but refund_pending need a person.", []string{"kind"}, nil)
+	"Cases on the staff page \"Open items\", by kind. Staff must handle every kind except refund_pending.",
+	[]string{"kind"}, nil)
 
 // Metrics returns a collector that counts the open cases whenever it is asked.
 func (s *Sale) Metrics() prometheus.Collector { return caseCollector{s} }
