@@ -137,6 +137,9 @@ var cloakroomQuestion = regexp.MustCompile(`Rows for “Cloakroom” without a s
 
 func (h *countingHome) preview(f *randomFile) {
 	h.Take(h.PostFile("tickets", f.text))
+	if strings.Contains(h.Page, "The values do not fit the heading") { // a short file may have only a faulty value
+		h.Fills("Date", "Performance date", "Price", "Price")
+	}
 	h.Fill(untilField, "31 January 2090")
 	if question := cloakroomQuestion.FindString(h.Page); question != "" {
 		h.Fill(question, "No tickets: leave these rows out")
