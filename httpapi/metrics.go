@@ -51,7 +51,7 @@ func newMetrics(r prometheus.Registerer) *metrics {
 		unauthorized: prometheus.NewCounterVec(prometheus.CounterOpts{
 			Name: "parterre_http_unauthorized_total",
 			Help: "Requests and operations that no API key allowed, by route and reason. " +
-				"They are refused, unless --auth warn lets them pass.",
+				"They are refused, unless the access mode is warn.",
 		}, []string{"route", "reason"}),
 		chunkOperations: prometheus.NewHistogram(prometheus.HistogramOpts{
 			Name:    "parterre_http_stream_chunk_operations",

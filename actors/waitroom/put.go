@@ -99,7 +99,7 @@ const lateMillis = 60_000
 func (r *Room) mistake(nowMillis int64, c *Config) (field, reason string) {
 	past := func(millis, was int64) bool { return millis != was && millis != 0 && millis < nowMillis-lateMillis }
 
-	// A partial change keeps a time that it leaves out. The older advice stays, since it is in the frozen levels' results.
+	// A partial change keeps a time that it leaves out. The frozen levels' results keep the older advice.
 	reason = "is over: leave it out to open at once"
 	if r.keepsDraws {
 		reason = "is over: name the present time to open now"

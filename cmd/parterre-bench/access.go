@@ -25,7 +25,8 @@ type access struct {
 
 func (a *access) flags(f *pflag.FlagSet) {
 	f.StringVar(&a.ca, "ca", "",
-		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates "+
+			"(PEM; default: the authorities that this machine trusts)")
 }
 
 // read reads the API key and the authority, if there are endpoints to use them for.

@@ -32,7 +32,7 @@ func newRoot(std cli.Streams) *cobra.Command {
 	cli.Group(root)
 	c := &config{log: slog.New(slog.NewJSONHandler(std.Err, nil)), registry: prometheus.NewRegistry()}
 	root.PersistentFlags().StringVar(&c.database, "database", "",
-		"PostgreSQL's URL, as postgres://relay@db.example/sales (default: the variable "+databaseVariable+")")
+		"URL of PostgreSQL, such as postgres://relay@db.example/sales (default: the variable "+databaseVariable+")")
 	root.AddCommand(newPostgres(c), newWebhooks(c), newRejoin(c, std), cli.NewVersion(std))
 	return root
 }
@@ -48,7 +48,8 @@ type config struct {
 }
 
 func (c *config) registerMetrics(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&c.metrics, "metrics", "", "address for Prometheus, as 127.0.0.1:9190 (default: none)")
+	cmd.Flags().StringVar(&c.metrics, "metrics", "",
+		"address that serves metrics for Prometheus, such as 127.0.0.1:9190 (default: none)")
 }
 
 // open opens the database; it is connected to when it is needed.

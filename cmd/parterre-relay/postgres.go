@@ -26,7 +26,8 @@ func (s *source) register(cmd *cobra.Command) {
 	f := cmd.Flags()
 	f.StringSliceVar(&s.endpoints, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of the nodes")
 	f.StringVar(&s.ca, "ca", "",
-		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates "+
+			"(PEM; default: the authorities that this machine trusts)")
 }
 
 func (s *source) connect() (*client.Client, error) {
@@ -39,8 +40,9 @@ func newPostgres(c *config) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "postgres",
 		Short: "Copy events, orders, tickets and changes into PostgreSQL, and follow what changes",
-		Long: "Copy events, orders, tickets and changes into PostgreSQL, each exactly once, and follow what changes.\n" +
-			"It makes its tables itself. The variable " + cli.KeyVariable + " has an API key with the role seller, if keys are on.",
+		Long: "Copy events, orders, tickets and changes into PostgreSQL, each exactly once, and keep the copy up to\n" +
+			"date. The relay creates its own tables. If the cluster requires API keys, set the variable\n" +
+			cli.KeyVariable + " to a key with the role seller.",
 		Example: "  parterre-relay postgres --database postgres://relay@db.example/sales --endpoints http://10.0.0.1:8080",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -70,7 +72,7 @@ func newPostgres(c *config) *cobra.Command {
 	}
 	from.register(cmd)
 	cmd.Flags().IntVar(&keptDays, "keep-changes-days", 0,
-		"days after an event's deletion for which the table changes keeps its rows (default: for ever)")
+		"remove an event's rows from the table 'changes' this many days after the event is deleted (default: never)")
 	c.registerMetrics(cmd)
 	return cmd
 }

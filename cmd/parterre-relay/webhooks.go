@@ -23,8 +23,8 @@ func newWebhooks(c *config) *cobra.Command {
 		Long: "Send changes to your endpoints (URLs), signed in the format of Standard Webhooks. The changes come\n" +
 			"from the database that `parterre-relay postgres` fills.\n\n" +
 			"Each change is sent at least once, and the changes of one event are sent in sequence. If an endpoint\n" +
-			"has the setting concurrency, it gets many messages at once, and only the messages about the same\n" +
-			"order stay in sequence.\n\n" +
+			"has the setting concurrency, it gets many messages at once. The messages about one hold or order\n" +
+			"still stay in sequence.\n\n" +
 			"A failed message is retried for days. If an endpoint answers with status 410, or fails for longer than\n" +
 			"the setting give_up_after, the relay switches the endpoint off until you resume it.",
 		Example: "  parterre-relay webhooks --config webhooks.yaml --database postgres://relay@db.example/sales",

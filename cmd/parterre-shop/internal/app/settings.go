@@ -109,7 +109,7 @@ func (s *Settings) Define(f *pflag.FlagSet) {
 			"empty, staff paste that value (drand's signature) by hand.")
 	f.StringVar(&s.Staff.Issuer, "staff-issuer", "",
 		"OpenID Connect provider with which staff sign in. Use the same URL as the nodes' --oidc-issuer. If empty, "+
-			"staff sign in with API keys of the cluster.")
+			"staff sign in with their accounts in the shop, or with API keys of the cluster.")
 	f.StringVar(&s.Staff.Client, "staff-client", "parterre",
 		"the shop's client ID at --staff-issuer. Use the same ID as the nodes' --oidc-audience.")
 	f.StringVar(&s.Members.Issuer, "members-issuer", "",

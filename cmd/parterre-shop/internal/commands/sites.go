@@ -70,7 +70,8 @@ func (x *exchange) command(cmd *cobra.Command) *cobra.Command {
 	endpoints, ca, run := []string{"http://127.0.0.1:8080"}, "", cmd.RunE
 	cmd.Flags().StringSliceVar(&endpoints, "endpoints", endpoints, "HTTP addresses of the nodes")
 	cmd.Flags().StringVar(&ca, "ca", "",
-		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates "+
+			"(PEM; default: the authorities that this machine trusts)")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		if x.site, err = listing.Parse(os.Getenv(siteVariable)); err != nil {
 			return errors.Join(errors.New(siteVariable), err)

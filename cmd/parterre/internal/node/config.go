@@ -351,7 +351,7 @@ func (c *Config) registerClientLimits(f *pflag.FlagSet) {
 			"and requests to waiting rooms. If empty, there is no limit.")
 	f.StringVar(&c.RatePerKey, "rate-per-key", c.RatePerKey,
 		"rate limit for the requests and operations of one API key. One key serves a whole shop, so the default is "+
-			"more than three nodes on two cores can handle.")
+			"higher than the rate that three nodes on two cores can handle.")
 	f.StringVar(&c.RatePerBuyer, "rate-per-buyer", c.RatePerBuyer,
 		"rate limit for the requests that one buyer sends with buyer tokens. A person who picks seats in three "+
 			"browser tabs stays below the default.")

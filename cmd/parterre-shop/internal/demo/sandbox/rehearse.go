@@ -58,7 +58,8 @@ func NewRehearse(std cli.Streams, serve Serve) *cobra.Command {
 	f.StringVar(&r.event, "event", "", "event of your cluster (default: those of --trace)")
 	f.StringSliceVar(&r.cluster, "endpoints", []string{"http://127.0.0.1:8080"}, "HTTP addresses of your cluster's nodes")
 	f.StringVar(&r.trusted, "ca", "",
-		"certificate authority that signed the nodes' certificates (PEM; default: those of this machine)")
+		"certificate authority that signed the nodes' certificates "+
+			"(PEM; default: the authorities that this machine trusts)")
 	f.Float64Var(&r.Crowd.PerPlace, "visitors", 5, "visitors for each place, without --trace")
 	f.Float64Var(&r.Crowd.Minutes, "minutes", 0, "how much of the sale is played, without --trace (default: all)")
 	f.IntVar(&r.Phones, "phones", 10, "phones that scan tickets at the gates")
