@@ -28,13 +28,16 @@ func TestMemoryOfManyStreamsIsBounded(t *testing.T) {
 	}
 	noError(t, os.Unsetenv("GOGC")) // the nodes choose their own pace; t.Setenv refuses parallel tests
 
+	// net/http refuses more than 500 headers, without calling the node's handler.
 	manyHeaders := make([]hpack.HeaderField, 700)
 	for i := range manyHeaders {
 		manyHeaders[i] = hpack.HeaderField{Name: "x" + string(rune('a'+i%26)) + string(rune('a'+i/26%26)), Value: "y"}
 	}
 	for name, kind := range map[string]stalling{
 		"stalled bodies":              {path: holdsPath, reads: true, window: 1 << 20},
+		"stalled bodies, 450 headers": {path: holdsPath, reads: true, window: 1 << 20, headers: manyHeaders[:450]},
 		"stalled bodies, 700 headers": {path: holdsPath, reads: true, window: 1 << 20, headers: manyHeaders},
+		"700 headers and no window":   {path: holdsPath, reads: true, headers: manyHeaders},
 		"answers without a window":    {path: "/v1/nothing", reads: true},
 		"a socket that is not read":   {path: holdsPath, window: 1 << 20},
 	} {

@@ -32,7 +32,8 @@
 // # HTTP/2
 //
 // A connection may have MaxStreams streams. The port bounds the memory of the streams that wait for their clients: it
-// first refuses to wait for further bodies, and then closes a connection, even a deciding one (streams.go).
+// first refuses to wait for further bodies, and then closes a connection, even a deciding one (streams.go). That also
+// holds for the streams that net/http answers without a handler (unseen.go).
 //
 // # Shutdown
 //
@@ -45,5 +46,5 @@
 //
 // # Locks
 //
-// port.mu is taken before Slot.mu. No connection is closed while either is held.
+// port.mu is taken before Slot.mu, and streamTally.mu is held alone. No connection is closed while any of them is held.
 package httpserver

@@ -75,6 +75,10 @@ func (x *exchange) serve(handler http.Handler, r *http.Request) {
 	}
 
 	s := x.slot
+	if r.ProtoMajor == 2 {
+		s.handleStream()
+	}
+
 	s.mu.Lock()
 	isCut := s.isCut
 	x.index = len(s.exchanges)

@@ -30,12 +30,17 @@ type streamer struct {
 
 // openStreamer connects. The server may send only so many bytes of each answer's body.
 func (s *site) openStreamer(window uint32) *streamer {
-	c := &streamer{t: s.t, conn: s.send(http2.ClientPreface)}
+	return newStreamer(s.t, s.send(http2.ClientPreface), window)
+}
+
+// newStreamer works like openStreamer, on a connection that has sent the preface.
+func newStreamer(t *testing.T, conn net.Conn, window uint32) *streamer {
+	c := &streamer{t: t, conn: conn}
 	c.frames = http2.NewFramer(c.conn, c.conn)
 	c.frames.ReadMetaHeaders = hpack.NewDecoder(4<<10, nil)
 	c.encoder = hpack.NewEncoder(&c.block)
 	if err := c.frames.WriteSettings(http2.Setting{ID: http2.SettingInitialWindowSize, Val: window}); err != nil {
-		s.t.Fatal(err)
+		t.Fatal(err)
 	}
 	return c
 }

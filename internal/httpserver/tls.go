@@ -10,8 +10,8 @@ import (
 	"github.com/parterre/parterre/internal/guard"
 )
 
-// This file does TLS handshakes, and lets a slot follow the decrypted input of its connection (framing.go). The
-// wrapper that does so knows only HTTP/1, so a connection is wrapped only when its handshake has chosen that.
+// This file does TLS handshakes, and lets a slot follow the decrypted bytes of its connection: those of HTTP/1 in
+// framing.go, and those of HTTP/2 in unseen.go. So a connection is wrapped when its handshake has chosen the protocol.
 
 // burstConnections is the number of connections from which on an address's handshakes have BurstTimeout.
 const burstConnections = 16
@@ -57,18 +57,25 @@ type Session interface {
 }
 
 // Decrypted returns the connection that net/http must serve in place of a session. A Front calls it for each session
-// that it hands over. A failed session, or one with another protocol than HTTP/1, is returned as it is.
+// that it hands over. A failed session, or one with another protocol than HTTP, is returned as it is.
 func Decrypted(c Session) net.Conn {
 	slot := slotOf(c)
 	state := c.ConnectionState()
-	isHTTP1 := state.NegotiatedProtocol == "" || state.NegotiatedProtocol == "http/1.1"
-	if slot == nil || !state.HandshakeComplete || !isHTTP1 {
+	if slot == nil || !state.HandshakeComplete {
 		return c
 	}
-	return &followedSession{Session: c, framing: &slot.framing}
+
+	switch state.NegotiatedProtocol {
+	case "", "http/1.1":
+		return &followedSession{Session: c, framing: &slot.framing}
+	case "h2":
+		slot.streams.isHTTP2.Store(true) // the server's first frame may precede the client's preface
+		return &http2Session{Session: c, slot: slot}
+	}
+	return c
 }
 
-// followedSession is a session whose input is followed.
+// followedSession is a session whose HTTP/1 input is followed.
 type followedSession struct {
 	Session
 	framing *framing

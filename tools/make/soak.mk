@@ -58,7 +58,7 @@ soak.restore-day = $(TEST) -timeout 1h -v ./cmd/parterre -run FarBucket -args -o
 soak.chunks = $(TEST) -tags $(TAGS),proxies -v ./cmd/parterre -run 'TestRealClientsWithTheirDefaults/NET' -args -cost-rounds 9
 
 ## a node's peak memory with 262,144 stalled streams of HTTP/2, and with 10,000 holds beside 10,000 live maps
-soak.streams = $(TEST) -parallel 1 -v ./cmd/parterre -run TestMemoryOfManyStreamsIsBounded -args -streams 262144
+soak.streams = $(TEST) -timeout 1h -parallel 1 -v ./cmd/parterre -run TestMemoryOfManyStreamsIsBounded -args -streams 262144
 
 ## each seat of 2,000 random files of tickets is in exactly one line of its preview's count
 soak.move-count = $(TEST) -timeout 1h ./cmd/parterre-shop/internal/tests/e2e/backoffice -run CountsEachSeat -args -counted-files 2000
