@@ -46,5 +46,5 @@
 //
 // # Locks
 //
-// port.mu is taken before Slot.mu, and streamTally.mu is held alone. No connection is closed while any of them is held.
+// port.mu is taken before Slot.mu, and unseenStreams.mu is held alone. No connection is closed while one is held.
 package httpserver

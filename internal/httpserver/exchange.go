@@ -76,7 +76,7 @@ func (x *exchange) serve(handler http.Handler, r *http.Request) {
 
 	s := x.slot
 	if r.ProtoMajor == 2 {
-		s.handleStream()
+		s.addUnseen(-1)
 	}
 
 	s.mu.Lock()

@@ -2,41 +2,24 @@ package httpserver
 
 import "encoding/binary"
 
-// The parts of RFC 9113 that tell when a stream of HTTP/2 begins and ends.
+// These are from RFC 9113.
 const (
 	clientPreface    = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"
 	frameHeaderBytes = 9
-	maxStreamID      = 1<<31 - 1
 
-	frameData    = 0x0
 	frameHeaders = 0x1
-	frameReset   = 0x3
 	frameGoAway  = 0x7
-
-	flagEndStream = 0x1
 )
 
-// frame is the header of a frame.
-type frame struct {
-	kind, flags byte
-	stream      uint32
-}
-
-// endsAnswer reports whether the frame is the last that the server sends on its stream.
-func (f frame) endsAnswer() bool {
-	hasEndFlag := (f.kind == frameData || f.kind == frameHeaders) && f.flags&flagEndStream != 0
-	return hasEndFlag || f.kind == frameReset
-}
-
-// frameScanner finds the frames in one direction of a connection.
+// frameScanner finds the frames in one direction of an HTTP/2 connection.
 type frameScanner struct {
 	header  [frameHeaderBytes]byte
 	filled  int // bytes of header
 	payload int // bytes that come before the next header
 }
 
-// scan takes the next bytes, and calls found for each header that they complete.
-func (s *frameScanner) scan(b []byte, found func(frame)) {
+// count takes the next bytes, and returns how many headers of a kind of frame they complete.
+func (s *frameScanner) count(b []byte, kind byte) (found int) {
 	for len(b) > 0 {
 		if s.payload > 0 {
 			skipped := min(s.payload, len(b))
@@ -49,11 +32,14 @@ func (s *frameScanner) scan(b []byte, found func(frame)) {
 		s.filled += copied
 		b = b[copied:]
 		if s.filled < frameHeaderBytes {
-			return
+			break
 		}
 
 		s.filled = 0
 		s.payload = int(binary.BigEndian.Uint32(s.header[:]) >> 8)
-		found(frame{kind: s.header[3], flags: s.header[4], stream: binary.BigEndian.Uint32(s.header[5:]) & maxStreamID})
+		if s.header[3] == kind {
+			found++
+		}
 	}
+	return found
 }

@@ -36,7 +36,7 @@ type port struct {
 	closed                 atomic.Bool
 	encrypted              bool
 	waitingBytes           atomic.Int64 // see streams.go
-	unseenBytes            int64        // what an unseen stream counts as: see unseen.go
+	unseenCost             unseenCost
 	log                    *slog.Logger
 	refused, cut           prometheus.Counter
 	fullSince              time.Duration // used by Accept only; 0 = the last newcomer found room

@@ -74,7 +74,7 @@ func Start(l net.Listener, server *http.Server, o Options) *Server {
 	o.Connections = cmp.Or(o.Connections, localConnections)
 	s := &Server{http: server, paced: o.Paced, log: cmp.Or(o.Log, slog.Default()).With("port", o.Name)}
 	s.port = newPort(l, o, s.log)
-	s.port.unseenBytes = largestStreamBytes(server)
+	s.port.unseenCost = unseenCostOf(server)
 	if o.Failed == nil {
 		o.Failed = func(err error) { s.log.Error("a port no longer serves", "error", err) }
 	}

@@ -32,7 +32,7 @@ type Slot struct {
 	address netip.Addr
 	since   atomic.Int64 // when the connection began to wait, by now; 0 = a Front decides its request
 	framing framing      // of the input that net/http reads
-	streams streamTally  // of HTTP/2
+	unseen  unseenStreams
 	// countedBytes is the part of waitingBytes that the port counts. It is written under mu.
 	countedBytes atomic.Int64
 
@@ -187,22 +187,20 @@ func slotOf(c net.Conn) *Slot {
 }
 
 func (c *socket) Read(b []byte) (int, error) {
-	if c.slot.port.encrypted { // see Decrypted
-		return c.Conn.Read(b)
-	}
-
 	c.slot.yield()
 	n, err := c.Conn.Read(b)
-	c.slot.framing.follow(b[:n], err)
-	c.slot.followInput(b[:n])
+	if !c.slot.port.encrypted { // else see Decrypted
+		c.slot.framing.follow(b[:n], err)
+		c.slot.followFrames(b[:n])
+	}
 	return n, err
 }
 
 func (c *socket) Write(b []byte) (int, error) {
-	if !c.slot.port.encrypted {
-		c.slot.followOutput(b)
+	if c.slot.port.encrypted { // see Decrypted
+		return c.Conn.Write(b)
 	}
-	return c.Conn.Write(b)
+	return c.slot.unseen.write(c.Conn, b)
 }
 
 // Close closes the socket, and frees its slot unless a Front has taken that over.
@@ -213,7 +211,7 @@ func (c *socket) Close() error {
 	attached := c.slot.socket == c
 	c.slot.mu.Unlock()
 	if attached {
-		c.slot.endStreams()
+		c.slot.closeUnseen()
 		c.slot.port.remove(c.slot)
 	}
 	return err

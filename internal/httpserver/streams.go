@@ -82,10 +82,10 @@ func (s *Slot) mayWait() bool {
 	return s.countedBytes.Load() == 0 || s.port.waitingBytes.Load() <= maxWaitingBytes
 }
 
-// yield lets a connection's handlers catch up, before further requests are read. Go would let thousands of them wait
-// for a processor, and their streams would count meanwhile.
+// yield lets the handlers of a connection with many waiting streams begin, before further requests are read. A stream
+// is counted only by its handler, and Go would let thousands of them wait for a processor.
 func (s *Slot) yield() {
-	if s.countedBytes.Load() > 0 || s.streams.unseen.Load() >= yieldUnseenStreams {
+	if s.countedBytes.Load() > 0 {
 		runtime.Gosched()
 	}
 }
@@ -155,6 +155,5 @@ func (x *exchange) countUntilSent() {
 	guard.Task(x.server.log, "awaiting the end of a stream").Go(func() {
 		<-closed
 		slot.countWaiting(-memory)
-		slot.endHandledStream()
 	})
 }

@@ -69,7 +69,7 @@ func Decrypted(c Session) net.Conn {
 	case "", "http/1.1":
 		return &followedSession{Session: c, framing: &slot.framing}
 	case "h2":
-		slot.streams.isHTTP2.Store(true) // the server's first frame may precede the client's preface
+		slot.unseen.isHTTP2.Store(true) // the server's first frame may precede the client's preface
 		return &http2Session{Session: c, slot: slot}
 	}
 	return c

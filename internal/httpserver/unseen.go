@@ -2,145 +2,157 @@ package httpserver
 
 import (
 	"cmp"
+	"io"
 	"net/http"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"time"
+
+	"github.com/parterre/parterre/internal/guard"
 )
 
 // This file counts the streams of HTTP/2 that no handler sees. net/http answers a request itself if its headers are too
 // large, too many or forbidden, and that answer can wait for the client like any other. net/http has no hook for such a
-// stream, so a slot follows the connection's frames: a stream that is open and has no handler is unseen.
+// stream. So each HEADERS frame counts as an unseen stream, until a handler begins or the stream must have timed out.
+// The count ignores the streams' numbers, since a client can make net/http and an observer disagree about them.
 
 const (
-	// ownUnseenStreams is how many of a connection's unseen streams are not counted. Every stream is unseen until its
-	// handler begins.
-	ownUnseenStreams = 8
-	// yieldUnseenStreams is the number from which on a connection's reader lets the handlers catch up.
-	yieldUnseenStreams = ownUnseenStreams / 2
+	// ownUnseenStreams is how many of a connection's unseen streams are not counted as waiting.
+	ownUnseenStreams = 32
+	// yieldUnseenStreams is the number at which a connection's reader lets the handlers catch up. Go would let
+	// thousands of them wait for a processor, and their streams are unseen meanwhile.
+	yieldUnseenStreams = ownUnseenStreams / 4
 )
 
-// largestStreamBytes estimates the memory of a stream whose headers reach the limits of a server.
-func largestStreamBytes(server *http.Server) int64 {
-	text := cmp.Or(server.MaxHeaderBytes, http.DefaultMaxHeaderBytes)
-	fields := cmp.Or(server.MaxHeaderValueCount, http.DefaultMaxHeaderValueCount)
-	return int64(streamBytes + text + fields*fieldBytes)
+// unseenCost says with how much memory an unseen stream counts, and for how long.
+type unseenCost struct {
+	bytes int64
+	life  time.Duration
 }
 
-// streamTally follows the streams of a connection.
-type streamTally struct {
+// unseenCostOf assumes that a stream's headers reach the limits of a server. Trailers can take twice as much again.
+func unseenCostOf(server *http.Server) unseenCost {
+	text := cmp.Or(server.MaxHeaderBytes, http.DefaultMaxHeaderBytes)
+	fields := cmp.Or(server.MaxHeaderValueCount, http.DefaultMaxHeaderValueCount)
+	return unseenCost{bytes: int64(streamBytes + text + fields*fieldBytes), life: server.WriteTimeout}
+}
+
+// unseenStreams follows a connection's frames, and counts its unseen streams.
+type unseenStreams struct {
 	// Used by the reader of the connection.
 	prefaceBytes int // read so far
 	lacksPreface bool
 	in           frameScanner
 
-	out     frameScanner // used by the writer
-	isHTTP2 atomic.Bool
-	unseen  atomic.Int64 // written under mu
+	out       frameScanner // used by the writer
+	isHTTP2   atomic.Bool
+	isWriting atomic.Bool
+	isLeaving atomic.Bool // GOAWAY was sent, so net/http ignores further requests
 
-	mu        sync.Mutex
-	open      map[uint32]struct{}
-	newest    uint32 // no stream up to this one can still be opened
-	unhandled int    // streams that got no handler, open or not
-	handled   int    // open streams that got one
+	mu       sync.Mutex
+	count    int
+	expiry   *time.Timer // nil = none is planned
+	isClosed bool
 }
 
-// followInput takes the decrypted bytes that net/http has read.
-func (s *Slot) followInput(b []byte) {
-	t := &s.streams
-	if t.lacksPreface {
+// followFrames takes the decrypted bytes that net/http has read.
+func (s *Slot) followFrames(b []byte) {
+	u := &s.unseen
+	begun := u.in.count(u.skipPreface(b), frameHeaders)
+	if begun == 0 || u.isLeaving.Load() {
 		return
 	}
 
-	if missing := clientPreface[t.prefaceBytes:]; missing != "" {
-		n := min(len(b), len(missing))
-		if !strings.HasPrefix(missing, string(b[:n])) {
-			t.lacksPreface = true
-			return
-		}
-		t.prefaceBytes += n
-		if n < len(missing) {
-			return
-		}
+	if s.addUnseen(begun) >= yieldUnseenStreams {
+		runtime.Gosched()
+	}
+}
 
-		t.isHTTP2.Store(true)
-		b = b[n:]
+// skipPreface returns the part of the input that follows the client's preface. HTTP/1 has no such part.
+func (u *unseenStreams) skipPreface(b []byte) []byte {
+	missing := clientPreface[u.prefaceBytes:]
+	if missing == "" {
+		return b
 	}
 
-	t.in.scan(b, func(f frame) {
-		switch f.kind {
-		case frameHeaders:
-			s.tally(func() { t.begin(f.stream) })
-		case frameReset:
-			s.tally(func() { delete(t.open, f.stream) })
-		}
-	})
-}
-
-// followOutput takes the bytes that net/http is about to write, before their encryption.
-func (s *Slot) followOutput(b []byte) {
-	t := &s.streams
-	if !t.isHTTP2.Load() {
-		return
+	n := min(len(b), len(missing))
+	u.lacksPreface = u.lacksPreface || !strings.HasPrefix(missing, string(b[:n]))
+	if u.lacksPreface {
+		return nil
 	}
 
-	t.out.scan(b, func(f frame) {
-		switch {
-		case f.endsAnswer():
-			s.tally(func() { delete(t.open, f.stream) })
-		case f.kind == frameGoAway: // net/http ignores later requests
-			s.tally(func() { t.newest = maxStreamID })
-		}
-	})
+	u.prefaceBytes += n
+	if n == len(missing) {
+		u.isHTTP2.Store(true)
+	}
+	return b[n:]
 }
 
-// begin records that the client has sent a stream's headers, or its trailers.
-func (t *streamTally) begin(stream uint32) {
-	if stream <= t.newest {
-		return
+// write passes net/http's output on to the connection, and follows its frames.
+func (u *unseenStreams) write(c io.Writer, b []byte) (int, error) {
+	if !u.isHTTP2.Load() {
+		return c.Write(b)
 	}
 
-	if t.open == nil {
-		t.open = map[uint32]struct{}{}
+	u.isWriting.Store(true)
+	defer u.isWriting.Store(false)
+
+	// Partial result: after a timeout, net/http writes the rest again.
+	n, err := c.Write(b)
+	if u.out.count(b[:n], frameGoAway) > 0 {
+		u.isLeaving.Store(true)
 	}
-	t.open[stream] = struct{}{}
-	t.newest = stream
-	t.unhandled++
+	return n, err
 }
 
-// handleStream records that a stream's handler has begun.
-func (s *Slot) handleStream() {
-	s.tally(func() {
-		s.streams.unhandled--
-		s.streams.handled++
-	})
-}
+// addUnseen changes the number of unseen streams, and returns the new number.
+func (s *Slot) addUnseen(streams int) int {
+	u := &s.unseen
+	u.mu.Lock()
+	before := u.count
+	after := max(before+streams, 0)
+	if u.isClosed {
+		after = 0
+	}
+	u.count = after
 
-// endHandledStream records that net/http has closed a stream that got a handler.
-func (s *Slot) endHandledStream() { s.tally(func() { s.streams.handled-- }) }
-
-// endStreams records that the connection is closed.
-func (s *Slot) endStreams() {
-	s.tally(func() {
-		s.streams.open = nil
-		s.streams.newest = maxStreamID
-	})
-}
-
-// tally applies a change to the streams, and counts the memory of the unseen ones as waiting.
-func (s *Slot) tally(change func()) {
-	t := &s.streams
-	t.mu.Lock()
-	change()
-
-	// Both numbers are upper bounds. The second is too high for a moment when many answers are sent together, since
-	// net/http closes a stream before it flushes the last frame. The first keeps that from affecting a faultless client.
-	after := int64(max(min(t.unhandled, len(t.open)-t.handled), 0))
-	before := t.unseen.Swap(after)
-	t.mu.Unlock()
+	if after >= yieldUnseenStreams && u.expiry == nil {
+		expire := guard.Task(s.port.log, "forgetting unseen streams").Func(func() { s.expireUnseen(after) })
+		u.expiry = time.AfterFunc(s.port.unseenCost.life, expire)
+	}
+	u.mu.Unlock()
 
 	added := max(after, ownUnseenStreams) - max(before, ownUnseenStreams)
-	s.countWaiting(added * s.port.unseenBytes)
+	s.countWaiting(int64(added) * s.port.unseenCost.bytes)
+	return after
+}
+
+// expireUnseen forgets streams that have timed out. net/http ends such a stream only when it can write the reset.
+func (s *Slot) expireUnseen(streams int) {
+	u := &s.unseen
+	if !u.isWriting.Load() {
+		s.addUnseen(-streams)
+	}
+
+	u.mu.Lock()
+	u.expiry = nil
+	u.mu.Unlock()
+	s.addUnseen(0) // plans the next expiry
+}
+
+// closeUnseen forgets the streams of a connection that is closed.
+func (s *Slot) closeUnseen() {
+	u := &s.unseen
+	u.mu.Lock()
+	u.isClosed = true
+	if u.expiry != nil {
+		u.expiry.Stop()
+	}
+	u.mu.Unlock()
+
+	s.addUnseen(0)
 }
 
 // http2Session is a TLS connection whose frames are followed.
@@ -150,13 +162,9 @@ type http2Session struct {
 }
 
 func (c *http2Session) Read(b []byte) (int, error) {
-	c.slot.yield()
 	n, err := c.Session.Read(b)
-	c.slot.followInput(b[:n])
+	c.slot.followFrames(b[:n])
 	return n, err
 }
 
-func (c *http2Session) Write(b []byte) (int, error) {
-	c.slot.followOutput(b)
-	return c.Session.Write(b)
-}
+func (c *http2Session) Write(b []byte) (int, error) { return c.slot.unseen.write(c.Session, b) }
