@@ -6,6 +6,8 @@ import (
 	"os"
 	"slices"
 	"testing"
+	"testing/synctest"
+	"time"
 
 	"golang.org/x/net/http2"
 )
@@ -60,4 +62,25 @@ func TestGoAwayIsFoundAfterPartialWrites(t *testing.T) {
 			t.Fatalf("with %d bytes left, the connection leaves: %t", len(rest), u.isLeaving.Load())
 		}
 	}
+}
+
+func TestUnseenStreamsCountWhileAWriteIsBlocked(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := &Slot{port: &port{unseenCost: unseenCost{bytes: ownWaitingBytes, life: time.Minute}}}
+		defer s.closeUnseen()
+		s.addUnseen(100)
+		counted := s.port.waitingBytes.Load()
+
+		s.unseen.isWriting.Store(true)
+		time.Sleep(5 * time.Minute)
+		if still := s.port.waitingBytes.Load(); still != counted || counted == 0 {
+			t.Errorf("%d of %d bytes count", still, counted)
+		}
+
+		s.unseen.isWriting.Store(false)
+		time.Sleep(2 * expiryRetry)
+		if left := s.port.waitingBytes.Load(); left != 0 {
+			t.Errorf("%d bytes count after the write", left)
+		}
+	})
 }

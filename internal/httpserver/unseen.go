@@ -24,6 +24,9 @@ const (
 	// yieldUnseenStreams is the number at which a connection's reader lets the handlers catch up. Go would let
 	// thousands of them wait for a processor, and their streams are unseen meanwhile.
 	yieldUnseenStreams = ownUnseenStreams / 4
+
+	// expiryRetry is the pause before the next attempt to forget streams, if the connection was writing.
+	expiryRetry = 100 * time.Millisecond
 )
 
 // unseenCost says with how much memory an unseen stream counts, and for how long.
@@ -132,9 +135,16 @@ func (s *Slot) addUnseen(streams int) int {
 // expireUnseen forgets streams that have timed out. net/http ends such a stream only when it can write the reset.
 func (s *Slot) expireUnseen(streams int) {
 	u := &s.unseen
-	if !u.isWriting.Load() {
-		s.addUnseen(-streams)
+	if u.isWriting.Load() {
+		u.mu.Lock()
+		defer u.mu.Unlock()
+		if !u.isClosed {
+			u.expiry.Reset(expiryRetry)
+		}
+		return
 	}
+
+	s.addUnseen(-streams)
 
 	u.mu.Lock()
 	u.expiry = nil

@@ -152,7 +152,7 @@ func TestRefusalsOfHeadersCountOnlyUntilTheyMustHaveTimedOut(t *testing.T) {
 	s, send := startTLS(t, false, 32, func(server *http.Server) { server.WriteTimeout = 5 * time.Second })
 	proxy := newStreamer(t, send(http2.ClientPreface), 1<<10)
 	poll.For(t, "refusals to count", func() bool {
-		for range 10 {
+		for range manyUnseen / 3 { // more than the first expiry forgets
 			proxy.ask("/", "400", forbidden)
 		}
 		return s.WaitingBytes() > 0
