@@ -3,6 +3,7 @@ package disk
 import (
 	"fmt"
 	"log/slog"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -154,6 +155,11 @@ func (g *gate) watch() {
 			return
 		case <-timer.C:
 		}
+
+		// Go runs this goroutine as soon as its timer fires, but an access that returns from the kernel waits behind all
+		// other goroutines. So wait behind them, too, or a burst of requests would pass for a hung disk.
+		runtime.Gosched()
+
 		for i := range g.slots {
 			at, last := &g.slots[i], &seen[i]
 			number, o := at.number.Load(), op(at.op.Load())
