@@ -3,12 +3,12 @@ package disk
 import (
 	"fmt"
 	"log/slog"
-	"runtime"
 	"sync/atomic"
 	"time"
 
 	"github.com/parterre/parterre/internal/guard"
 	"github.com/parterre/parterre/internal/nofile"
+	"github.com/parterre/parterre/internal/runqueue"
 )
 
 // op is the kind of an access, for the watchdog's messages and the metrics' labels.
@@ -156,9 +156,9 @@ func (g *gate) watch() {
 		case <-timer.C:
 		}
 
-		// Go runs this goroutine as soon as its timer fires, but an access that returns from the kernel waits behind all
-		// other goroutines. So wait behind them, too, or a burst of requests would pass for a hung disk.
-		runtime.Gosched()
+		if runqueue.IsLong() { // an access may only be waiting for a processor
+			continue
+		}
 
 		for i := range g.slots {
 			at, last := &g.slots[i], &seen[i]

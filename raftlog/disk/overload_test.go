@@ -9,7 +9,6 @@ import (
 	"time"
 )
 
-// Go runs a goroutine whose timer has fired at once. A goroutine that returns from the kernel waits behind all others.
 func TestAWriteThatWaitsForAProcessorIsNoHungDisk(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 
@@ -17,14 +16,15 @@ func TestAWriteThatWaitsForAProcessorIsNoHungDisk(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := newGate(Options{Logger: slog.New(slog.DiscardHandler), OnFatal: func(error) {}, StallLimit: time.Millisecond}, m)
+	o := Options{Logger: slog.New(slog.DiscardHandler), OnFatal: func(error) {}, StallLimit: time.Millisecond}
+	g := newGate(o, m)
 	defer g.close()
 
 	var isOver atomic.Bool
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	defer isOver.Store(true)
-	for range 100 {
+	for range 150 {
 		requests.Go(func() {
 			for !isOver.Load() {
 				compute(time.Millisecond)
@@ -34,7 +34,9 @@ func TestAWriteThatWaitsForAProcessorIsNoHungDisk(t *testing.T) {
 	}
 
 	err = g.write(opAppend, 0, func() error {
-		runtime.Gosched()
+		for range 2 * stallLooks { // as after so many system calls
+			runtime.Gosched()
+		}
 		return nil
 	})
 	if err != nil {
