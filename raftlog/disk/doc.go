@@ -21,9 +21,9 @@
 //     another. The log cannot go on without a new segment, so it waits five seconds for a file, and only then fails.
 //   - A hung disk is detected (raft#503, raft#666: Raft's heartbeats do not touch the disk, so a leader whose disk
 //     hangs keeps its leadership). Every access registers its number in a slot. One goroutine per group polls the slots
-//     and counts its polls, so that a pause of the process is not mistaken for a hung disk. A write that ends after its
-//     stall was declared is refused. Accesses are short: a snapshot is fsynced every 16 MiB. A Meter lets the owner
-//     react much earlier, and also to a disk that is only slow.
+//     and counts its polls, so that a pause or an overload of the process is not mistaken for a hung disk. A write
+//     that ends after its stall was declared is refused. Accesses are short: a snapshot is fsynced every 16 MiB. A
+//     Meter lets the owner react much earlier, and also to a disk that is only slow.
 //   - A vote is written as one value (raft#661): see stableStore.
 //   - The log joins the newest snapshot when Raft starts (raft#697): see guardLog. Three rules keep that true while
 //     Raft runs. Trimming the front keeps the entry at the newest snapshot's index. A log that ends before an installed
