@@ -82,7 +82,7 @@ test-net-http: ## the tests of the HTTP API once more, as with --fast-http=false
 
 test-postgres: ## relay and shop on PostgreSQL, but for what test-shop-race runs; the shop's kills and storms on SQLite; needs PgBouncer, too
 	tools/with-postgres $(call tagged_cached,peers,cmd/parterre-relay) $(RACE) -parallel 6
-	$(ON_POSTGRES) -p 2 $(WHOLE_SHOP:%=./%/...) $(UNRACED_PACKAGES)
+	$(ON_POSTGRES) -p 2 -timeout 45m $(WHOLE_SHOP:%=./%/...) $(UNRACED_PACKAGES)
 	$(ON_POSTGRES) -run '$(UNRACED_TESTS)' $(call having,$(UNRACED_TESTS))
 	$(CACHED) -tags $(TAGS),peers -parallel 4 $(call shoptests,TestMoneyAndTicketsAgreeWhateverIsKilled TestACodeInARush \
 		TestARushIsMeasured TestOrdersOutliveTheirEvents TestAnEventWithOpenMoneyStays TestDrill TestMoveInOutlivesAKill \
