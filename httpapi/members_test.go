@@ -42,7 +42,7 @@ func TestMembersAreAddedPromotedAndRemoved(t *testing.T) {
 	}
 	_, err = h.MoveMember(ctx, "n1", "127.0.0.1:1")
 	h.refused(err, client.CodeMemberRefused)
-	// The new voter makes the balancer move leaderships. Meanwhile nodes are not ready, and a removal is refused.
+	// A removal is refused while the other voters are not ready.
 	h.cluster.Wait("the other voters to be ready", func() (bool, string) {
 		m, err = h.RemoveMember(ctx, "n2")
 		return client.CodeOf(err) != client.CodeMemberRefused, fmt.Sprint(err)

@@ -200,7 +200,7 @@ func TestAWriterReadsItsOwnWriteOnEveryNode(t *testing.T) {
 	})
 	t.Run("every node knows the cluster", func(t *testing.T) {
 		for i := range 3 {
-			h.cluster.Wait("the node to name a leader", func() (bool, string) { // the balancer may be moving it
+			h.cluster.Wait("the node to name a leader", func() (bool, string) { // a busy machine may be electing
 				status, err := h.At(i).Cluster(h.ctx())
 				h.ok(err)
 				if len(status.Nodes) != 3 || len(status.Partitions) != 3 {
@@ -214,7 +214,7 @@ func TestAWriterReadsItsOwnWriteOnEveryNode(t *testing.T) {
 		event, err := h.Event(h.ctx(), "opening")
 		h.ok(err)
 		to := h.cluster.Name(h.cluster.Other(h.cluster.Leader("opening")))
-		h.cluster.Wait("the leader to take the order", func() (bool, string) { // the balancer may be moving it
+		h.cluster.Wait("the leader to take the order", func() (bool, string) { // a busy machine may be electing
 			err = h.Transfer(h.ctx(), event.Partition, to)
 			return client.CodeOf(err) != client.CodeNoLeader, fmt.Sprint(err)
 		})

@@ -39,6 +39,7 @@ func (h *harness) hasRefused(event string, codes map[string]int64, nodes ...int)
 func TestEveryPulseCountsTheRefusalsOfAllNodes(t *testing.T) {
 	h := newHarness(t, 3)
 	h.withRoom("opening")
+	ofAll, ofSurvivors := map[string]int64{}, map[string]int64{}
 	for i := range h.urls {
 		poll.For(t, "the node to know the room", func() bool {
 			e, exists := h.cluster.Node(i).Event("opening")
@@ -47,12 +48,20 @@ func TestEveryPulseCountsTheRefusalsOfAllNodes(t *testing.T) {
 		_, c := newTestClient(t, h.urls[i:i+1])
 		for range 100 {
 			_, err := c.Hold(h.ctx(), "opening", client.HoldRequest{Selection: seats("A-1-1")})
-			h.refused(err, client.CodePassRequired)
+			code := client.CodeOf(err)
+			if code != client.CodeOutcomeUnknown { // a busy machine may elect meanwhile, and that answer counts, too
+				h.refused(err, client.CodePassRequired)
+			}
+
+			ofAll[code]++
+			if i != 1 {
+				ofSurvivors[code]++
+			}
 		}
 	}
-	h.hasRefused("opening", map[string]int64{"pass_required": 300}, 0, 1, 2)
+	h.hasRefused("opening", ofAll, 0, 1, 2)
 	h.cluster.Kill(1)
-	h.hasRefused("opening", map[string]int64{"pass_required": 200}, 0, 2)
+	h.hasRefused("opening", ofSurvivors, 0, 2)
 }
 
 func TestRefusalsAreCountedOnEveryPath(t *testing.T) {

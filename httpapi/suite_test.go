@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -52,7 +53,22 @@ func newHarness(t *testing.T, nodes int, change ...func(*Options)) *harness {
 		l := c.Node(0).FeatureLevel()
 		return l.Level == l.Newest, l.Waits
 	})
+	if nodes > 1 {
+		pinLeaders(c)
+	}
 	return harnessOf(t, c, nodes, change...)
+}
+
+// pinLeaders keeps each leadership where it is. A new cluster would balance them after a few seconds. A request that is
+// under way then may get outcome_unknown in place of its refusal, and the harness repeats no request.
+func pinLeaders(c *clustertest.Cluster) {
+	node := c.Node(0)
+	for partition := range uint32(node.Partitions()) {
+		c.Wait("a pinned leader", func() (bool, string) {
+			err := node.Transfer(context.Background(), partition, c.Name(c.LeaderOf(partition)))
+			return err == nil, fmt.Sprint(err)
+		})
+	}
 }
 
 func harnessOf(t *testing.T, c *clustertest.Cluster, nodes int, change ...func(*Options)) *harness {
