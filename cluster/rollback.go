@@ -51,7 +51,8 @@ func (n *Node) checkLog(part *partition, w *witnesses, last uint64, stamped *raf
 	w.archiveWait += time.Since(began)
 	if err != nil { // sales must not depend on the archive
 		w.archiveFails = true
-		n.log.Warn("the node starts without comparing its log with the archive", "error", err)
+		n.log.Warn("the node starts without comparing its log with the archive: if the disks of all nodes were reset to "+
+			"an older state, a seat could be sold twice, so stop the nodes and "+restoreRemedy, "error", err)
 		return nil
 	}
 
