@@ -66,6 +66,7 @@ func (s *carelessShop) disturb() {
 		}
 		s.setState(event, seatmap.SaleOn)
 	case 9:
+		s.setState(event, seatmap.SalePaused) // undoes a cancellation
 		s.setState(event, []seatmap.SaleState{seatmap.SaleOn, seatmap.SaleOn, seatmap.SaleCancelled}[s.random.IntN(3)])
 	case 10:
 		s.restart()

@@ -77,6 +77,8 @@ func TestNobodyComesInBeforeTheDoorsOpenOrWhenTheEventIsCalledOff(t *testing.T) 
 	h.refused(err, client.CodeHoldsOpen)
 	_, err = h.PatchEvent(h.ctx(), "opening", client.Settings{State: "cancelled"})
 	h.ok(err)
+	_, err = h.PatchEvent(h.ctx(), "opening", client.Settings{State: "on_sale"})
+	h.refusedField(err, "state")
 	_, err = h.Hold(h.ctx(), "opening", client.HoldRequest{Selection: seats("A-1-2")})
 	h.refused(err, client.CodeEventCancelled)
 }

@@ -57,6 +57,9 @@ func (m *Map) configure(d *decision) Code {
 		return CodeOK // nothing changes, so the version stays
 	}
 
+	if m.revivesUnawares(d.req, next.State) {
+		return d.invalid("state", cancelledReason)
+	}
 	if code := m.checkOffersBeforeSale(d, next); code != CodeOK {
 		return code
 	}
@@ -83,6 +86,19 @@ func (m *Map) configure(d *decision) Code {
 	m.countConfigured()
 	d.changed = true
 	return CodeOK
+}
+
+const cancelledReason = "the event is cancelled, and its buyers may have been refunded: " +
+	"to undo the cancellation, set the state paused first, or send if_version"
+
+// revivesUnawares reports whether a request would undo the event's cancellation although its sender may not know of it,
+// such as a script that opens or closes the sale at a set time. A sender who names the version has read the event. A
+// pause is how release 1.0.0 undoes a cancellation.
+func (m *Map) revivesUnawares(r *Request, next SaleState) bool {
+	if m.level < feature.CancelledEvents || m.config.State != SaleCancelled {
+		return false
+	}
+	return next != SaleCancelled && next != SalePaused && r.boxOffice().IfVersion == 0
 }
 
 // patchedConfig returns the settings that the event has after a request, checked and normalized.

@@ -486,7 +486,7 @@ export type EventPatch = {
   ticket_types?: TicketType[];
   /** Charges in addition to the places. Default: no fees. */
   fees?: Fee[];
-  /** draft: nothing can be held. paused, closed: no new holds, but existing holds can be confirmed and released. cancelled: the event does not take place; all holds have ended, and orders can only be cancelled. */
+  /** draft: nothing can be held. paused, closed: no new holds, but existing holds can be confirmed and released. cancelled: the event does not take place; all holds have ended, and orders can only be cancelled. To undo a cancellation, send paused, or another state with if_version. */
   state?: "draft" | "on_sale" | "paused" | "closed" | "cancelled";
   /** Check-ins are refused before this time; null = no limit. */
   doors_open_at?: string | null;

@@ -136,7 +136,7 @@ func TestACancelledDateLeavesAllWishes(t *testing.T) {
 	w.enter(3, "buyer.example")
 	w.ok(w.Change(w.ctx, w.entry(2), Wish{[]string{friday}, 1, "1", "B"}))
 	w.ok(w.Change(w.ctx, w.entry(3), Wish{[]string{saturday}, 1, "1", "C"}))
-	for _, state := range []string{"cancelled", "on_sale"} { // a mistake
+	for _, state := range []string{"cancelled", "paused", "on_sale"} { // a mistake
 		got(w.core.PatchEvent(w.ctx, friday, client.Settings{State: state}))
 		w.at(usual.Opens)
 	}

@@ -198,6 +198,13 @@ func (w *world) set(event string, s client.Settings) {
 	})
 }
 
+// revive puts a cancelled event on sale again.
+func (w *world) revive(event string) {
+	w.t.Helper()
+	w.set(event, client.Settings{State: "paused"})
+	w.set(event, client.Settings{State: "on_sale"})
+}
+
 // buy buys a place, and subscribes the phone to its news.
 func (w *world) buy(event, id string) *sale.Purchase {
 	w.t.Helper()
@@ -486,7 +493,7 @@ func TestABuyerOfAResumedEventIsPaidBack(t *testing.T) {
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
 	w.must(shop.Watch(t.Context(), "show")) // a late payment
-	w.set("show", client.Settings{State: "on_sale"})
+	w.revive("show")
 	p := w.buyAt(shop, "show", "ann")
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
@@ -510,7 +517,7 @@ func TestTheRefundsOfAResoldEventWaitTheirFullTime(t *testing.T) {
 	w.work(shop)
 	_, err := w.store.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`)
 	w.must(err)
-	w.set("show", client.Settings{State: "on_sale"})
+	w.revive("show")
 	w.buyAt(shop, "show", "ann")
 	again := time.Now()
 	w.set("show", client.Settings{State: cancelled})
@@ -550,7 +557,7 @@ func TestALateLookDoesNotPutOffTheRefundsOfStaff(t *testing.T) {
 	w.event("show", "Hall", 2)
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
-	w.set("show", client.Settings{State: "on_sale"})
+	w.revive("show")
 	p := w.buyAt(shop, "show", "ann")
 	w.must(w.store.Tx(sale.RefundEvent("show", time.Now())))
 	w.set("show", client.Settings{State: cancelled})
@@ -591,7 +598,7 @@ func TestARepeatedLookRemembersThatAnEventWasSoldAgain(t *testing.T) {
 	w.event("show", "Hall", 2)
 	w.set("show", client.Settings{State: cancelled})
 	w.work(shop)
-	w.set("show", client.Settings{State: "on_sale"})
+	w.revive("show")
 	w.buy("show", "ann")
 	shop.Delay = time.Hour
 	q := shop.events()

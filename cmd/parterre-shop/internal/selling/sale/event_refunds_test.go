@@ -39,7 +39,7 @@ func TestKilledWhileOrdersOfAnEventAreCancelled(t *testing.T) {
 			if err != nil || len(page.Orders) > 0 {
 				t.Fatalf("killed at %s: %d orders are left, %v", c.At, len(page.Orders), err)
 			}
-			setState(w, t, "on_sale")
+			revive(w, t)
 			more = c.At != ""
 		}
 	}
@@ -61,7 +61,7 @@ func TestASecondCancellationBeginsWithTheFirstOrder(t *testing.T) {
 	cancelOrders := q.Do
 	q.Do = func(ctx context.Context, task *jobs.Task) (jobs.Next, error) {
 		next, err := cancelOrders(ctx, task) // it has read the last page
-		setState(w, t, "on_sale")
+		revive(w, t)
 		live(w, t, "pays", "late")
 		refund()
 		var isBusy bool // buyers' mails say by this that the refunds have begun
@@ -113,7 +113,7 @@ func TestRefundsGoOnAfterAPauseThatEndsDuringAStep(t *testing.T) {
 		if err != nil || len(page.Orders) > 0 {
 			t.Fatalf("%s: orders are left: %+v, %v", during, page, err)
 		}
-		setState(w, t, "on_sale")
+		revive(w, t)
 	}
 }
 
@@ -154,6 +154,13 @@ func TestOrdersOfAnEventThatGoesOnStay(t *testing.T) {
 	if err != nil || len(page.Orders) != 1 {
 		t.Errorf("%+v %v", page, err)
 	}
+}
+
+// revive puts the cancelled event on sale again.
+func revive(w *saletest.World, t *testing.T) {
+	t.Helper()
+	setState(w, t, "paused")
+	setState(w, t, "on_sale")
 }
 
 func setState(w *saletest.World, t *testing.T, state string) {
