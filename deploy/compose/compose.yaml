@@ -75,6 +75,8 @@ services:
       <<: *shop-database
       PARTERRE_KEY: ${SHOP_KEY:-} # the nodes start first, and make it
     secrets: [shop.keys]
+    volumes: # a restore repeats the erasures that are noted here
+      - {<<: *archive, source: "${BACKUPS:?run prepare.sh first}/erasures", target: /run/secrets/shop.keys.erasures}
     networks: {default: {ipv4_address: 172.29.80.20}}
     depends_on: {postgres: {condition: service_healthy}}
 

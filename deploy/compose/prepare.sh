@@ -24,7 +24,7 @@ cd "$(dirname "$0")"
 # Containers read these files as other users, whatever the umask of the checkout was.
 chmod -R a+rX ./*.sql ./*.yml grafana-*.yaml ../grafana ../haproxy/shop.cfg ../postgres/backup.sh ../prometheus
 umask 077
-install -d -o 65532 -g 65532 -m 700 "$backups/nodes" "$backups/shop"
+install -d -o 65532 -g 65532 -m 700 "$backups/nodes" "$backups/shop" "$backups/erasures"
 install -d -m 700 secrets
 [ -s secrets/shop.keys ] || openssl rand -base64 32 >secrets/shop.keys
 [ "$certificate" = "$(realpath secrets/tickets.pem)" ] || cp "$certificate" secrets/tickets.pem

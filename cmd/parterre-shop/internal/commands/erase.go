@@ -79,11 +79,12 @@ func keepErasure(w io.Writer, e *personaldata.Erasure, database string, keys *st
 
 	if err != nil {
 		fmt.Fprintf(w, "backups still have this data, and the erasure could not be noted beside the key file (%v): "+
-			"note the request elsewhere, and erase again after a restore\n", err)
+			"make a backup now, note the request elsewhere, and erase again after a restore\n", err)
 		return
 	}
 	fmt.Fprintf(w, "backups still have this data; after a restore, the shop repeats the erasure from %s\n"+
-		"make a backup now: that folder is only on this machine\n", personaldata.ErasuresFolder(keys))
+		"make a backup now, and copy it off this machine: then the erasure survives the loss of that folder\n",
+		personaldata.ErasuresFolder(keys))
 }
 
 func printErased(w io.Writer, erased *personaldata.Erased) {

@@ -89,6 +89,7 @@ func TestRecoverSaysThatTheFolderOfErasuresIsMissing(t *testing.T) {
 	s := eraseAndRestore(t)
 	e2e.Succeeds(t, os.RemoveAll(personaldata.ErasuresFolder(s.db.Keys)))
 
+	s.recovers("", ".erasures is missing", "before you say --yes")
 	s.recovers("--yes", ".erasures is missing", "nobody was ever erased", "notes were lost")
 	s.hasBuyers(1)
 }

@@ -234,14 +234,14 @@ const (
 	nothingToRecover = "The database and the cluster agree: there is nothing to repair.\n" +
 		"If the database comes from a backup, repeat the unsubscriptions and blocks of gift cards since then, and the\n" +
 		"deletions of customers' records. Repeat the erasures that have left no note here, as those of another machine,\n" +
-		"of a container or of release 1.0.0.\n" +
+		"of Kubernetes or of release 1.0.0.\n" +
 		"Also check the settings, such as the VAT rates and the bank account: a backup has the former ones."
 	lostWithDatabase = `  Lost since the backup: names, addresses, answers, settings, waivers, uses of promo codes,
   reservations, cash-ups, closed periods, and gift cards that were given away.
   Refunds by bank transfer may have been paid since: check the bank statement before you transfer one.
   The recovery deletes customers' bank accounts for refunds, and asks again for those that open refunds need.
   Back again: readers who unsubscribed, blocked gift cards, deleted customers' records, and people whose erasure
-  has left no note here, as one of another machine, of a container or of release 1.0.0.
+  has left no note here, as one of another machine, of Kubernetes or of release 1.0.0.
   Newsletters are paused until staff have repeated those, and settle that open item.
 `
 )

@@ -19,6 +19,16 @@ func (c *recovering) planErasures(ctx context.Context, db *store.Store) error {
 		return err
 	}
 
+	// The plan says this, since a run with --yes may restore purchases, after which no run repeats an erasure.
+	if !c.isCurrent && lacksErasures(db) {
+		remedy := "put the folder back before you say --yes, or run parterre-shop erase for each of them"
+		if c.isConfirmed {
+			remedy = "run parterre-shop erase for each of them"
+		}
+		fmt.Fprintf(c.out, "No erasure is repeated, since the folder %s is missing.\n"+
+			"Either nobody was ever erased, or the notes were lost or never written here. In that case, erased people\n"+
+			"may be back: %s.\n", personaldata.ErasuresFolder(db.Keys), remedy)
+	}
 	for _, file := range lost.Overtaken {
 		fmt.Fprintf(c.out, "%s: %s.\n", file, personaldata.OvertakenAdvice)
 	}
@@ -44,19 +54,20 @@ func (c *recovering) repeatErasures(ctx context.Context, db *store.Store) error 
 		return fmt.Errorf("%w. Erased people may be back: run the same command again", err)
 	}
 
-	folder := personaldata.ErasuresFolder(db.Keys)
-	if _, err := os.Stat(folder); errors.Is(err, fs.ErrNotExist) {
-		fmt.Fprintf(c.out, "No erasure is repeated, since the folder %s is missing.\n"+
-			"Either nobody was ever erased, or the notes were lost or never written here. In that case, erased people\n"+
-			"may be back: put the folder back and run this command again, or run parterre-shop erase for each of them.\n",
-			folder)
+	if lacksErasures(db) { // the plan has said so
 		return nil
 	}
 
 	fmt.Fprintf(c.out, "Erasures that this run has repeated from %s: %d\n"+
 		"That number leaves out erasures that an earlier start of the shop, or an earlier run, has already repeated.\n",
-		folder, len(lost.Due))
+		personaldata.ErasuresFolder(db.Keys), len(lost.Due))
 	return nil
+}
+
+// lacksErasures reports whether the folder with the notes of erasures is missing.
+func lacksErasures(db *store.Store) bool {
+	_, err := os.Stat(personaldata.ErasuresFolder(db.Keys))
+	return errors.Is(err, fs.ErrNotExist)
 }
 
 // endSignIns ends the links, passkeys, sessions and scanners that a backup may have brought back. The cluster knows

@@ -171,9 +171,9 @@ func (c *composed) create(name string, args []string) (made *container, command 
 func TestDeployWithCompose(t *testing.T) {
 	inLab(t, func(l *lab) {
 		c := &composed{lab: l, running: map[string]*container{}}
-		page := l.blocksOf("deploy/compose/README.md", 8)
-		start, addRelay, backUp := page[0], page[1], page[2]
-		restoreShop, restoreNodes := page[3]+"\n"+page[4], page[5]+"\n"+page[6]
+		page := l.blocksOf("deploy/compose/README.md", 9)
+		start, addRelay, backUp, erase := page[0], page[1], page[2], page[3]
+		restoreShop, restoreNodes := page[4]+"\n"+page[5], page[6]+"\n"+page[7]
 		l.sh("chmod -R go= deploy") // as after a checkout with a strict umask
 		c.refuses("docker-compose config", "run prepare.sh first")
 		c.refuses("./prepare.sh tickets.example /mnt/backup ~/tickets.pem", "write the URL as")
@@ -196,8 +196,11 @@ func TestDeployWithCompose(t *testing.T) {
 
 		ben := l.sell("ben") // no backup has this purchase
 		c.refuses("bash ~/in-backup sh /backup.sh restore", "the database has a shop")
+		c.follow(strings.Replace(erase, "buyer.example", "buyer.test", 1))
 		c.follow(restoreShop)
 		l.keeps(anna, ben)
+		c.refuses(strings.NewReplacer("docker compose exec -T ", "bash ~/in-", "buyer.example", "buyer.test").Replace(erase),
+			"nothing was erased") // the restore has repeated the erasure
 		c.checkMonitoring()
 
 		c.follow(strings.Replace(restoreNodes, "2027-03-01T20:04:00Z", time.Now().Format(time.RFC3339Nano), 1))
@@ -213,7 +216,7 @@ func TestDeployWithCompose(t *testing.T) {
 		l.sh("rm -r volume-* && mv deploy/compose/.env .") // the machine is lost
 		c.refuses(start, "backups of another installation")
 		l.sh("mv .env deploy/compose")
-		c.follow(page[7])
+		c.follow(page[8])
 		newest := l.sh(`cd /mnt/backup/nodes && ls -td --time=birth */ | sed -n 1p`) // the restore began a second cluster
 		c.follow(strings.NewReplacer("/backup", "/backup/"+newest, " --at 2027-03-01T20:04:00Z", "",
 			"--database-is-current", "--next-invoice 1").Replace(restoreNodes) + "\ndocker compose up --wait")
