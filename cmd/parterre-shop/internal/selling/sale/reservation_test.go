@@ -171,8 +171,9 @@ func TestReservationEndsOnlyWithACancellationForGood(t *testing.T) {
 	if err := single.TakeToTill(ctx, single.ID); !errors.Is(err, sale.ErrCancelling) {
 		t.Error(err)
 	}
-	err := saletest.PatchEvent(ctx, single.Core, event, client.Settings{State: "on_sale"})
-	must(t, err)
+	for _, state := range []string{"paused", "on_sale"} {
+		must(t, saletest.PatchEvent(ctx, single.Core, event, client.Settings{State: state}))
+	}
 	follow()
 	keepsPlaces(single, seats)
 	keepsPlaces(subscriber, places)

@@ -161,8 +161,10 @@ func TestAnEventIsCancelledTwice(t *testing.T) {
 	if _, err := db.Exec(`update cancelled_events set due = due - 1800000, created = created - 1800000`); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{State: "on_sale"}); err != nil {
-		t.Fatal(err)
+	for _, state := range []string{"paused", "on_sale"} {
+		if _, err := s.Core.PatchEvent(t.Context(), shoptest.Event, client.Settings{State: state}); err != nil {
+			t.Fatal(err)
+		}
 	}
 	again := time.Now()
 	o.Open("/staff/events/" + shoptest.Event + "/cancel")
